@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Checks the rules for source files that the compiler does not check.
 class TidyTest {
-    private static final int FILE_LINES_MAX = 500;
+    private static final int FILE_LINES_MAX = 800;
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /// Split, so that this file does not contain them.

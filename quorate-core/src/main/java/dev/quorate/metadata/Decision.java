@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -19,7 +20,7 @@ public record Decision(
         UnknownFields unknown)
         implements MetadataEntry {
     /// The cluster version from which on decisions are recorded.
-    public static final int VERSION = 3;
+    public static final int VERSION = ClusterVersion.V3;
 
     private static final int CAUSE_LENGTH_MAX = 300;
     private static final int GROUPS_MAX = 2;

@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -13,6 +14,12 @@ public interface Cluster {
     /// last [#view] that the caller got.
     default Map<NodeId, String> addresses(String purpose) {
         return Map.of();
+    }
+
+    /// The [ClusterVersion] as far as this node has applied group 0. It only rises, so an entry of
+    /// this version may be proposed at any later time.
+    default int version() {
+        return ClusterVersion.LATEST;
     }
 
     /// Shards of the whole cluster.

@@ -148,6 +148,11 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     @Override
+    public int version() {
+        return parts.view().version();
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }
@@ -171,6 +176,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public Map<NodeId, String> addresses(String purpose) {
                 return Quorate.this.addresses(purpose);
+            }
+
+            @Override
+            public int version() {
+                return Quorate.this.version();
             }
 
             @Override

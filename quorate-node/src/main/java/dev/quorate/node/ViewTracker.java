@@ -8,6 +8,7 @@ import dev.quorate.node.ClusterView.Reach;
 import dev.quorate.swim.Liveness;
 import dev.quorate.swim.Transition;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -78,6 +79,12 @@ final class ViewTracker {
     long epochOf(VShardId vshard) {
         MetadataView known = published;
         return known == null ? 0 : known.routing().epochOf(vshard);
+    }
+
+    /// The cluster version; the first one before the first view. Any thread.
+    int version() {
+        MetadataView known = published;
+        return Math.max(ClusterVersion.V1, known == null ? 0 : known.version());
     }
 
     void metadataChanged(MetadataView after) {

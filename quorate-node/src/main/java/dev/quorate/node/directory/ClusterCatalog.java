@@ -3,6 +3,7 @@ package dev.quorate.node.directory;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,7 +30,8 @@ public record ClusterCatalog(
         Bytes founding,
         int clusterVersion) {
     /// The cluster versions that this build supports.
-    public static final WireRange SUPPORTED = new WireRange(1, 3);
+    public static final WireRange SUPPORTED =
+            new WireRange(ClusterVersion.V1, ClusterVersion.LATEST);
 
     private static final String MAGIC = "QRCATLG1";
 

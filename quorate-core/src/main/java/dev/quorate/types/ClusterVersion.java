@@ -1,0 +1,25 @@
+package dev.quorate.types;
+
+/// Versions of what a cluster may write to its logs and send between its nodes.
+///
+/// The cluster switches to a version when every node supports it. An entry must itself show which
+/// version's rules apply to it, by its opcode or a field: replicas apply it at different times, so
+/// its result must never depend on the version that a node sees in group 0.
+public final class ClusterVersion {
+    /// Strings, membership and certificates.
+    public static final int V1 = 1;
+
+    /// Collections, scripts, coordination, and moves of vShards.
+    public static final int V2 = 2;
+
+    /// Placement by load, and merges of groups.
+    public static final int V3 = 3;
+
+    /// Versioned commands, replica checks, and moves and restores that exclude each other.
+    public static final int V4 = 4;
+
+    /// The newest version that this build supports.
+    public static final int LATEST = V4;
+
+    private ClusterVersion() {}
+}

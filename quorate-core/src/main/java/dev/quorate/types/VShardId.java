@@ -1,5 +1,8 @@
 package dev.quorate.types;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /// Identity of a virtual shard: the unit of data that is placed and moved. There are always
 /// [#COUNT] of them.
 ///
@@ -22,5 +25,10 @@ public record VShardId(int value) implements Comparable<VShardId> {
     @Override
     public String toString() {
         return "v" + value;
+    }
+
+    /// All vShards, ascending.
+    public static List<VShardId> all() {
+        return IntStream.range(0, COUNT).mapToObj(VShardId::new).toList();
     }
 }

@@ -22,6 +22,11 @@ public interface Cluster {
         return ClusterVersion.LATEST;
     }
 
+    /// Time and timers for code that retries requests to this cluster.
+    default Scheduler scheduler() {
+        return Scheduler.SYSTEM;
+    }
+
     /// Shards of the whole cluster.
     Shards shards();
 

@@ -12,7 +12,6 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -38,17 +37,17 @@ final class LocalShards implements Shards {
 
     /// A request to the group that owns its vShard.
     private record Request(
-            VShardId vshard, boolean isWrite, int bytes, long sinceNanos, Sending sending) {
-        static Request of(VShardId vshard, boolean isWrite, Bytes payload, Sending sending) {
-            return new Request(vshard, isWrite, payload.length(), System.nanoTime(), sending);
-        }
+            VShardId vshard, boolean isWrite, int bytes, long sinceNanos, Sending sending) {}
+
+    private Request request(VShardId vshard, boolean isWrite, Bytes payload, Sending sending) {
+        return new Request(vshard, isWrite, payload.length(), gateway.scheduler().nanos(), sending);
     }
 
     @Override
     public CompletableFuture<Outcome> submit(
             VShardId vshard, Bytes command, Duration deadline, Reach reach) {
         Sending sending = (group, left) -> gateway.submit(group, command, left, reach);
-        return send(deadline, Request.of(vshard, /* isWrite= */ true, command, sending));
+        return send(deadline, request(vshard, /* isWrite= */ true, command, sending));
     }
 
     @Override
@@ -59,21 +58,21 @@ final class LocalShards implements Shards {
             Reach reach,
             Consumer<WriteTimes> times) {
         Sending sending = (group, left) -> gateway.submit(group, command, left, reach, times);
-        return send(deadline, Request.of(vshard, /* isWrite= */ true, command, sending));
+        return send(deadline, request(vshard, /* isWrite= */ true, command, sending));
     }
 
     @Override
     public CompletableFuture<Outcome> submitOnce(
             VShardId vshard, Bytes payload, Duration deadline, Reach reach) {
         Sending sending = (group, left) -> gateway.submitOnce(group, payload, left, reach);
-        return send(deadline, Request.of(vshard, /* isWrite= */ true, payload, sending));
+        return send(deadline, request(vshard, /* isWrite= */ true, payload, sending));
     }
 
     @Override
     public CompletableFuture<Outcome> ask(
             VShardId vshard, Bytes query, ReadLevel level, Duration deadline, Reach reach) {
         Sending sending = (group, left) -> gateway.ask(group, query, level, left, reach);
-        return send(deadline, Request.of(vshard, /* isWrite= */ false, query, sending));
+        return send(deadline, request(vshard, /* isWrite= */ false, query, sending));
     }
 
     @Override
@@ -87,7 +86,7 @@ final class LocalShards implements Shards {
     }
 
     private CompletableFuture<Outcome> send(Duration deadline, Request request) {
-        long endNanos = System.nanoTime() + deadline.toNanos();
+        long endNanos = gateway.scheduler().nanos() + deadline.toNanos();
         CompletableFuture<Outcome> sent = route(deadline, request);
         return GivingUp.on(
                 sent,
@@ -100,7 +99,7 @@ final class LocalShards implements Shards {
                                 request.vshard(),
                                 request.isWrite(),
                                 request.bytes(),
-                                System.nanoTime() - request.sinceNanos());
+                                gateway.scheduler().nanos() - request.sinceNanos());
                     }
                     return sent;
                 }));
@@ -126,14 +125,18 @@ final class LocalShards implements Shards {
 
     /// Repeats the request after a pause, when this node may know the new group.
     private CompletableFuture<Outcome> again(long endNanos, Request request, Outcome refusal) {
-        long leftNanos = endNanos - System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+        long leftNanos =
+                endNanos
+                        - gateway.scheduler().nanos()
+                        - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
         if (leftNanos <= 0 || !isOpen()) {
             return CompletableFuture.completedFuture(refusal);
         }
-        Executor later =
-                CompletableFuture.delayedExecutor(
-                        PAUSE_MILLIS, TimeUnit.MILLISECONDS, Callbacks.VIRTUAL);
-        return CompletableFuture.supplyAsync(() -> Duration.ofNanos(leftNanos), later)
-                .thenCompose(left -> send(left, request));
+        CompletableFuture<Duration> later = new CompletableFuture<>();
+        gateway.scheduler()
+                .after(
+                        TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS),
+                        () -> later.complete(Duration.ofNanos(leftNanos)));
+        return later.thenCompose(left -> send(left, request));
     }
 }

@@ -106,7 +106,7 @@ final class MetadataPort implements GroupZero, Observed.Changes {
     @Override
     public long nowMicros() {
         RequestGateway open = gateway;
-        return Reactor.now().wallMicros() + (open == null ? 0 : open.clockCorrectionMicros());
+        return scheduler().wallMicros() + (open == null ? 0 : open.clockCorrectionMicros());
     }
 
     @Override
@@ -124,17 +124,17 @@ final class MetadataPort implements GroupZero, Observed.Changes {
 
     @Override
     public Outcome propose(MetadataEntry entry) {
-        return untilLed(() -> proposeOnce(entry), LEADERLESS);
+        return untilLed(() -> proposeOnce(entry), LEADERLESS, scheduler());
     }
 
     /// Repeats a proposal while group 0 has no leader, which had no effect. A single request is
     /// refused after half a second, and an election may take longer.
-    static Outcome untilLed(Supplier<Outcome> proposal, Duration limit) {
-        long untilNanos = System.nanoTime() + limit.toNanos();
+    static Outcome untilLed(Supplier<Outcome> proposal, Duration limit, Scheduler scheduler) {
+        long untilNanos = scheduler.nanos() + limit.toNanos();
         Outcome outcome = proposal.get();
         while (outcome instanceof Outcome.Rejected refused
                 && refused.code() == Outcome.Code.NO_LEADER
-                && System.nanoTime() - untilNanos < 0) {
+                && scheduler.nanos() - untilNanos < 0) {
             outcome = proposal.get();
         }
         return outcome;
@@ -150,9 +150,14 @@ final class MetadataPort implements GroupZero, Observed.Changes {
                 PROPOSAL.multipliedBy(2));
     }
 
-    private static Outcome await(CompletableFuture<Outcome> reply, Duration limit) {
+    private Scheduler scheduler() {
+        RequestGateway open = gateway;
+        return open == null ? Scheduler.SYSTEM : open.scheduler();
+    }
+
+    private Outcome await(CompletableFuture<Outcome> reply, Duration limit) {
         try {
-            return reply.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return scheduler().get(reply, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Outcome.Unknown("this node is stopping");

@@ -21,6 +21,7 @@ import dev.quorate.service.Service;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -243,7 +244,7 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// Loads a backup of the state into this new cluster.
     public StateRestore restore() {
-        return new StateRestore(gateway, parts.groupZero());
+        return new StateRestore(gateway, parts.groupZero(), VShardId.all());
     }
 
     /// The nodes of the cluster.

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A replica that violates an invariant halts alone, inside the core. An exception thrown by the
 /// core ends the reactor and the node, since a partly working node could harm the cluster.
-final class Reactor {
+final class Reactor implements RequestQueue {
     private static final Logger LOG = LoggerFactory.getLogger(Reactor.class);
     private static final NodeClock CLOCK = new NodeClock(System::nanoTime, Instant::now);
     private static final int INPUTS_PER_BOX = 1024;
@@ -105,7 +105,8 @@ final class Reactor {
     /// Queues a request. Any thread.
     ///
     /// @return false if the queue is full
-    boolean offer(ClientRequest request) {
+    @Override
+    public boolean offer(ClientRequest request) {
         if (!parts.mailbox().offer(request)) {
             return false;
         }
@@ -117,7 +118,8 @@ final class Reactor {
     }
 
     /// Cancels a request whose caller no longer waits. Any thread.
-    void cancel(long requestId) {
+    @Override
+    public void cancel(long requestId) {
         parts.mailbox().post(new NodeInput.Cancel(requestId));
     }
 
@@ -127,7 +129,8 @@ final class Reactor {
     }
 
     /// Offset from this node's wall clock to the cluster's time; at most a second old.
-    long clockCorrectionMicros() {
+    @Override
+    public long clockCorrectionMicros() {
         return clockCorrectionMicros;
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestGateway {
     private static final Duration DEADLINE_MAX = Duration.ofHours(1);
 
-    private final Reactor reactor;
+    private final RequestQueue reactor;
     private final AtomicLong lastRequestId;
     private final Supplier<String> closed;
     private final Executor callbacks;
@@ -36,12 +36,12 @@ final class RequestGateway {
     /// @param lastRequestId ids count up from here; two starts of a node must not share ids, or a
     ///   late answer from a peer could be matched to another request
     /// @param closed why requests are refused; empty while they are accepted
-    RequestGateway(Reactor reactor, long lastRequestId, Supplier<String> closed) {
+    RequestGateway(RequestQueue reactor, long lastRequestId, Supplier<String> closed) {
         this(reactor, new AtomicLong(lastRequestId), closed, Runnable::run);
     }
 
     private RequestGateway(
-            Reactor reactor,
+            RequestQueue reactor,
             AtomicLong lastRequestId,
             Supplier<String> closed,
             Executor callbacks) {
@@ -60,6 +60,10 @@ final class RequestGateway {
     /// Offset from this node's wall clock to the cluster's time.
     long clockCorrectionMicros() {
         return reactor.clockCorrectionMicros();
+    }
+
+    Scheduler scheduler() {
+        return reactor.scheduler();
     }
 
     /// Whether requests are accepted at all.
@@ -137,7 +141,7 @@ final class RequestGateway {
         }
         CompletableFuture<Outcome> reply = new CompletableFuture<>();
         if (!reactor.offer(
-                new ClientRequest(id, input, reply, callbacks, System.nanoTime(), times))) {
+                new ClientRequest(id, input, reply, callbacks, scheduler().nanos(), times))) {
             return refuse(Code.OVERLOADED, Retry.LATER, "this node's request queue is full");
         }
         var _ =
@@ -149,8 +153,8 @@ final class RequestGateway {
         return reply;
     }
 
-    private static long nanos(Duration deadline) {
+    private long nanos(Duration deadline) {
         Duration wait = deadline.compareTo(DEADLINE_MAX) > 0 ? DEADLINE_MAX : deadline;
-        return System.nanoTime() + wait.toNanos();
+        return scheduler().nanos() + wait.toNanos();
     }
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /// Sends changes, which may be applied more than once, to groups until these answer. Blocks.
 final class ShardChangeSender {
@@ -40,7 +39,7 @@ final class ShardChangeSender {
         }
         boolean areDone = true;
         for (int i = 0; i < changes.size(); i++) {
-            areDone &= isDone(changes.get(i), sent.get(i).join(), endNanos);
+            areDone &= isDone(changes.get(i), gateway.scheduler().join(sent.get(i)), endNanos);
         }
         return areDone;
     }
@@ -65,11 +64,11 @@ final class ShardChangeSender {
             } else if (outcome instanceof Rejected refused && refused.retry() == Retry.NEVER) {
                 throw new WholeState.Failed(one.group() + " refuses: " + refused.sentence());
             }
-            if (System.nanoTime() - endNanos >= 0) {
+            if (gateway.scheduler().nanos() - endNanos >= 0) {
                 return false;
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
-            outcome = submit(one).join();
+            gateway.scheduler().sleep(PAUSE_NANOS);
+            outcome = gateway.scheduler().join(submit(one));
         }
     }
 }

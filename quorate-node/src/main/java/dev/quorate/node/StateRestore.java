@@ -26,11 +26,15 @@ public final class StateRestore {
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
+    private final Scheduler scheduler;
     private final WholeState state;
+    private final List<VShardId> vshards;
 
-    StateRestore(RequestGateway gateway, GroupZero zero) {
+    StateRestore(RequestGateway gateway, GroupZero zero, List<VShardId> vshards) {
+        this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
         this.zero = zero;
+        scheduler = gateway.scheduler();
         state = new WholeState(gateway, zero);
     }
 
@@ -66,11 +70,11 @@ public final class StateRestore {
     private boolean receive(List<GroupId> owners, long number, Consumer<List<GroupId>> check) {
         check.accept(owners);
         List<ForGroup> restores = new ArrayList<>();
-        for (int i = 0; i < owners.size(); i++) {
-            ShardChange restore = new ShardChange.Restore(new VShardId(i), number);
-            restores.add(new ForGroup(owners.get(i), restore));
+        for (VShardId vshard : vshards) {
+            ShardChange restore = new ShardChange.Restore(vshard, number);
+            restores.add(new ForGroup(owners.get(vshard.value()), restore));
         }
-        return changes.all(restores, System.nanoTime() + LOADING.toNanos() / 2);
+        return changes.all(restores, scheduler.nanos() + LOADING.toNanos() / 2);
     }
 
     private long set(String restoring) {
@@ -96,7 +100,7 @@ public final class StateRestore {
     /// @throws Failed if its group does not answer
     public boolean isLoading(long number, VShardId vshard) {
         GroupId group = owner(vshard);
-        long endNanos = System.nanoTime() + LOADING.toNanos();
+        long endNanos = scheduler.nanos() + LOADING.toNanos();
         boolean isLoading = changes.one(group, new ShardChange.Restore(vshard, number), endNanos);
         if (!isLoading) {
             requireInTime(group, vshard, endNanos);
@@ -146,15 +150,15 @@ public final class StateRestore {
     }
 
     private void send(GroupId group, ShardChange change) {
-        long endNanos = System.nanoTime() + LOADING.toNanos();
+        long endNanos = scheduler.nanos() + LOADING.toNanos();
         if (!changes.one(group, change, endNanos)) {
             requireInTime(group, change.vshard(), endNanos);
             throw new Failed(group + " refuses data of " + change.vshard());
         }
     }
 
-    private static void requireInTime(GroupId group, VShardId vshard, long endNanos) {
-        if (System.nanoTime() - endNanos >= 0) {
+    private void requireInTime(GroupId group, VShardId vshard, long endNanos) {
+        if (scheduler.nanos() - endNanos >= 0) {
             throw new Failed(
                     "%s does not answer, so %s is not restored yet: repeat the command"
                             .formatted(group, vshard));

@@ -7,7 +7,6 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +20,12 @@ public final class WholeState {
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
+    private final Scheduler scheduler;
 
     WholeState(RequestGateway gateway, GroupZero zero) {
         changes = new ShardChangeSender(gateway);
         this.zero = zero;
+        scheduler = gateway.scheduler();
     }
 
     /// The moment could not be held, or a state could not be loaded; the message says why.
@@ -54,9 +55,9 @@ public final class WholeState {
     public <T> T atOneMoment(Duration limit, Function<List<GroupId>, T> action) {
         MetadataView before = confirmed();
         List<GroupId> owners = owners(before);
-        long number = new SecureRandom().nextLong() >>> 1;
+        long number = scheduler.randomId();
         long untilMicros = zero.nowMicros() + TimeUnit.NANOSECONDS.toMicros(limit.toNanos());
-        long endNanos = System.nanoTime() + limit.toNanos();
+        long endNanos = scheduler.nanos() + limit.toNanos();
         boolean isPaused = pause(before, number, untilMicros, endNanos);
         boolean wasPaused;
         T result;

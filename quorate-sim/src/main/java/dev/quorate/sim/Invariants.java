@@ -50,6 +50,9 @@ final class Invariants {
     /// @param mayLackData whether durable data may be missing without any sign of it
     void recovered(
             NodeId node, List<StoredReplica> found, List<GoneReplica> gone, boolean mayLackData) {
+        if (world.isRecovered) {
+            return;
+        }
         NodeFacts here = node(node);
         here.mayLackData = mayLackData;
         for (GoneReplica replica : gone) {
@@ -160,6 +163,9 @@ final class Invariants {
     }
 
     void input(NodeId node, NodeInput input) {
+        if (world.isRecovered) {
+            return;
+        }
         switch (input) {
             case NodeInput.Persisted(long ticket) -> persisted(node, ticket);
             case NodeInput.Opened(GroupId group, long durableApplied) ->
@@ -247,6 +253,13 @@ final class Invariants {
     }
 
     void effect(NodeId node, NodeEffect effect) {
+        if (world.isRecovered) {
+            if (effect instanceof NodeEffect.Traced(Trace trace)
+                    && !(trace instanceof Trace.LeaderElected)) {
+                traced(node, trace);
+            }
+            return;
+        }
         switch (effect) {
             case NodeEffect.WriteLog(long ticket, GroupId group, var change) -> {
                 ticket(node, ticket);
@@ -424,6 +437,9 @@ final class Invariants {
     /// Records the hash of a state at a snapshot or after a restore. All states of a group at the
     /// same index must be equal.
     void state(GroupId id, long index, long hash) {
+        if (world.isRecovered) {
+            return;
+        }
         Long before = groupOf(id).frozen.putIfAbsent(index, hash);
         require(before == null || before == hash, () -> id + " has two states at index " + index);
     }

@@ -1,14 +1,17 @@
 package dev.quorate.sim;
 
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A state machine of registers and lists that loses data like a storage engine: after a crash it
 /// holds a prefix of the applied commands that contains at least everything flushed (rule R25).
-public final class RegisterMachine implements StoredMachine {
+public final class RegisterMachine implements StoredMachine, ShardedStateMachine {
     private static final int PIECE_BYTES = 512;
 
     private RegisterState state;
@@ -146,4 +149,29 @@ public final class RegisterMachine implements StoredMachine {
 
     @Override
     public void close() {}
+
+    @Override
+    public List<VShardId> vshardsOf(Bytes command) {
+        return RegisterShards.of(command);
+    }
+
+    @Override
+    public List<VShardId> vshardsOfQuery(Bytes query) {
+        return RegisterShards.ofQuery(query);
+    }
+
+    @Override
+    public Copy copy(VShardId vshard) {
+        return new RegisterShards.RegisterCopy(vshard, this);
+    }
+
+    @Override
+    public Bytes loading(Bytes piece, List<Remembered> results) {
+        return RegisterShards.loading(piece, results);
+    }
+
+    @Override
+    public Bytes removing(VShardId vshard) {
+        return RegisterShards.removing(vshard);
+    }
 }

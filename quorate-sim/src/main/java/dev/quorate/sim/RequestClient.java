@@ -218,6 +218,10 @@ final class RequestClient implements SimNode.Clients {
             operator.replied(reply.requestId());
             return;
         }
+        if (world.application != null) {
+            applied += reply.outcome() instanceof Outcome.Applied ? 1 : 0;
+            return;
+        }
         Attempt attempt = pending.remove(reply.requestId());
         if (attempt == null) {
             throw world.unsafe(node + " answered request " + reply.requestId() + " twice");

@@ -181,12 +181,12 @@ public enum Scenario {
 
     /// Source of a run's random choices, and its trace.
     static final class Draw {
-        private final long seed;
-        private final Prng random;
-        private final SimTrace trace;
-        private final Variant variant;
+        final long seed;
+        final Prng random;
+        final SimTrace trace;
+        final Variant variant;
         private @Nullable Shape drawn;
-        private @Nullable Simulation played;
+        @Nullable Simulation played;
 
         Draw(long seed, Variant variant, SimTrace trace) {
             this.seed = seed;

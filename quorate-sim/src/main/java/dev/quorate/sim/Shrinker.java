@@ -41,7 +41,7 @@ final class Shrinker {
     }
 
     /// Runs a scenario.
-    static @Nullable Failure play(Scenario scenario, long seed, Variant variant) {
+    static @Nullable Failure play(NamedRun scenario, long seed, Variant variant) {
         Scenario.Draw draw = new Scenario.Draw(seed, variant, new SimTrace());
         try {
             scenario.run(draw);

@@ -41,8 +41,8 @@ final class SimMachines implements StateMachineFactory {
         requireSpace();
         StoredMachine machine = stored.computeIfAbsent(group, node.world().machines::create);
         StoredMachine running = machine.runBy(node.storage.build);
-        return running instanceof RegisterMachine registers
-                ? new OpenedRegisters(group, registers)
+        return running instanceof ShardedStateMachine sharded
+                ? new OpenedShards(group, running, sharded)
                 : new Opened(group, running);
     }
 
@@ -85,14 +85,29 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
+        public void prepareFlush() {
+            machine.prepareFlush();
+        }
+
+        @Override
+        public boolean startFlush() {
+            beforeFlush();
+            return machine.startFlush();
+        }
+
+        @Override
         public void flush() {
+            beforeFlush();
+            machine.flush();
+        }
+
+        private void beforeFlush() {
             requireSpace();
             double chance = node.world().faults.of(FaultKind.GONE_BACK);
             if (chance > 0 && machine.hasToLose() && node.random().chance(chance)) {
                 loseUnflushed();
                 throw new GoneBack("the engine was reopened");
             }
-            machine.flush();
         }
 
         private void loseUnflushed() {
@@ -160,37 +175,37 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// The same with vShards that can move.
-    private final class OpenedRegisters extends Opened implements ShardedStateMachine {
-        private final RegisterMachine registers;
+    private final class OpenedShards extends Opened implements ShardedStateMachine {
+        private final ShardedStateMachine sharded;
 
-        OpenedRegisters(GroupId group, RegisterMachine registers) {
-            super(group, registers);
-            this.registers = registers;
+        OpenedShards(GroupId group, StoredMachine machine, ShardedStateMachine sharded) {
+            super(group, machine);
+            this.sharded = sharded;
         }
 
         @Override
         public List<VShardId> vshardsOf(Bytes command) {
-            return RegisterShards.of(command);
+            return sharded.vshardsOf(command);
         }
 
         @Override
         public List<VShardId> vshardsOfQuery(Bytes query) {
-            return RegisterShards.ofQuery(query);
+            return sharded.vshardsOfQuery(query);
         }
 
         @Override
         public Copy copy(VShardId vshard) {
-            return new RegisterShards.RegisterCopy(vshard, registers);
+            return sharded.copy(vshard);
         }
 
         @Override
         public Bytes loading(Bytes piece, List<Remembered> results) {
-            return RegisterShards.loading(piece, results);
+            return sharded.loading(piece, results);
         }
 
         @Override
         public Bytes removing(VShardId vshard) {
-            return RegisterShards.removing(vshard);
+            return sharded.removing(vshard);
         }
     }
 }

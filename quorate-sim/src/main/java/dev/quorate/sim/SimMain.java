@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /// The command `quorate sim`: runs scenarios with one seed after the other, by default until one
 /// fails.
@@ -35,18 +36,35 @@ public final class SimMain {
     /// Exits with 0 if no run failed, 1 if one did, and 2 if the arguments or the trace file are
     /// invalid.
     public static void main(String[] arguments) {
+        main(arguments, List.of());
+    }
+
+    /// The same with further scenarios.
+    public static void main(String[] arguments, List<? extends ApplicationScenario> further) {
         PrintWriter out =
                 new PrintWriter(
                         new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        System.exit(run(arguments, out));
+        System.exit(run(arguments, out, further));
     }
 
     /// Runs the command and returns the exit code.
     static int run(String[] arguments, PrintWriter out) {
+        return run(arguments, out, List.of());
+    }
+
+    private static int run(
+            String[] arguments, PrintWriter out, List<? extends ApplicationScenario> further) {
+        List<NamedRun> known =
+                Stream.concat(
+                                Stream.of(Scenario.values()).map(NamedRun::of),
+                                further.stream().map(NamedRun::of))
+                        .toList();
         SimRequest request;
         try {
             // 48 bits: few digits to copy, and no overflow in the seeds that follow
-            request = SimRequest.parse(arguments, ThreadLocalRandom.current().nextLong(1L << 48));
+            request =
+                    SimRequest.parse(
+                            arguments, known, ThreadLocalRandom.current().nextLong(1L << 48));
         } catch (IllegalArgumentException wrong) {
             out.println(wrong.getMessage());
             return 2;
@@ -65,7 +83,7 @@ public final class SimMain {
     private int play() {
         out.printf("seeds from 0x%x%n", request.firstSeed());
         for (long i = 0; i < request.seeds(); i++) {
-            for (Scenario scenario : request.scenarios()) {
+            for (NamedRun scenario : request.scenarios()) {
                 long spent = System.nanoTime() - began;
                 if (spent > request.limit().toNanos()
                         || (!play(scenario, request.firstSeed() + i)
@@ -79,7 +97,7 @@ public final class SimMain {
     }
 
     /// @return whether the run succeeded
-    private boolean play(Scenario scenario, long seed) {
+    private boolean play(NamedRun scenario, long seed) {
         try {
             Report report = scenario.run(new Draw(seed, request.variant(), trace.fresh()));
             totals.add(report);
@@ -98,7 +116,7 @@ public final class SimMain {
         }
     }
 
-    private void shrink(Scenario scenario, long seed) {
+    private void shrink(NamedRun scenario, long seed) {
         Failure found = Shrinker.play(scenario, seed, request.variant());
         if (found == null) {
             out.println("Nothing to shrink: the second run did not fail.");

@@ -99,6 +99,9 @@ final class SimNode implements SimNetwork.Endpoint {
         network.forget(id);
         network.refresh();
         planTurn();
+        if (world.application != null) {
+            world.application.started(id, core.view());
+        }
     }
 
     /// Opens the node's storage; null if it cannot start now, or never again.
@@ -166,6 +169,9 @@ final class SimNode implements SimNetwork.Endpoint {
         network.detectors.crashed(id);
         invariants.crashed(id);
         clients.crashed(id);
+        if (world.application != null) {
+            world.application.crashed(id);
+        }
         network.refresh();
     }
 
@@ -288,6 +294,9 @@ final class SimNode implements SimNetwork.Endpoint {
             world.trace.effect(world.nowNanos(), id, effect);
             invariants.effect(id, effect);
             execute(effect);
+            if (world.application != null) {
+                world.application.effect(id, effect);
+            }
         }
         return true;
     }

@@ -4,6 +4,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// The arguments of `quorate sim`.
 ///
@@ -15,7 +16,7 @@ import java.util.Locale;
 /// @param trace file for all steps; empty for none
 /// @param after what to do after a failed run
 record SimRequest(
-        List<Scenario> scenarios,
+        List<NamedRun> scenarios,
         long firstSeed,
         long seeds,
         Duration limit,
@@ -39,8 +40,8 @@ record SimRequest(
 
     /// @param freshSeed first seed if the arguments contain none
     /// @throws IllegalArgumentException with a message for the user, if the arguments are invalid
-    static SimRequest parse(String[] arguments, long freshSeed) {
-        Draft draft = new Draft(freshSeed);
+    static SimRequest parse(String[] arguments, List<NamedRun> known, long freshSeed) {
+        Draft draft = new Draft(known, freshSeed);
         for (int at = 0; at < arguments.length; at++) {
             switch (arguments[at]) {
                 case "--shrink" -> draft.after = AfterFailure.SHRINK;
@@ -59,7 +60,8 @@ record SimRequest(
     }
 
     private static final class Draft {
-        private List<Scenario> scenarios = List.of(Scenario.values());
+        private final List<NamedRun> known;
+        private List<NamedRun> scenarios;
         private long firstSeed;
         private long seeds = -1;
         private Duration limit = Duration.ofDays(365);
@@ -67,13 +69,15 @@ record SimRequest(
         private String trace = "";
         private AfterFailure after = AfterFailure.STOP;
 
-        Draft(long freshSeed) {
+        Draft(List<NamedRun> known, long freshSeed) {
+            this.known = known;
+            scenarios = known;
             firstSeed = freshSeed;
         }
 
         void take(String option, String value) {
             switch (option) {
-                case "--scenario" -> scenarios = scenarios(value);
+                case "--scenario" -> scenarios = scenarios(value, known);
                 case "--trace" -> trace = value;
                 case "--seed" -> firstSeed = seed(value);
                 case "--seeds" -> seeds = seed(value);
@@ -94,26 +98,19 @@ record SimRequest(
         }
     }
 
-    private static List<Scenario> scenarios(String label) {
-        if (label.equals("all")) {
-            return List.of(Scenario.values());
-        }
-        return List.of(
-                Scenario.named(label)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException(
-                                        "unknown scenario "
-                                                + label
-                                                + "; there are: all "
-                                                + labels())));
+    private static List<NamedRun> scenarios(String labels, List<NamedRun> known) {
+        return labels.equals("all")
+                ? known
+                : Stream.of(labels.split(",", -1)).map(label -> scenario(label, known)).toList();
     }
 
-    private static String labels() {
-        StringBuilder text = new StringBuilder();
-        for (Scenario scenario : Scenario.values()) {
-            text.append(' ').append(scenario.label());
+    private static NamedRun scenario(String label, List<NamedRun> known) {
+        List<String> labels = known.stream().map(NamedRun::label).toList();
+        if (!labels.contains(label)) {
+            throw new IllegalArgumentException(
+                    "unknown scenario " + label + "; there are: all " + String.join(" ", labels));
         }
-        return text.toString().strip();
+        return known.get(labels.indexOf(label));
     }
 
     private static long seed(String text) {

@@ -57,7 +57,7 @@ final class SimStorage {
     boolean founded;
 
     /// The installed build, named by the newest cluster version that it supports.
-    int build = UpgradeOperator.OLD_BUILD;
+    int build;
 
     /// Group 0's state as last saved by the node.
     @Nullable MetadataSnapshot kept;
@@ -81,6 +81,7 @@ final class SimStorage {
     boolean wiped;
 
     SimStorage(World world, NodeId id, SimTicket ticket, Prng random) {
+        build = world.firstBuild;
         hasTicket = ticket.isFounder(id);
         this.world = world;
         this.id = id;

@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaRecord;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
@@ -22,11 +23,18 @@ import java.util.stream.LongStream;
 record SimTicket(
         ClusterId cluster, MetadataEntry batch, List<Member> metadataMembers, int founders) {
     /// Creates the ticket that all founders of a simulated cluster share.
-    static SimTicket of(SimConfig config, Prng random) {
+    static SimTicket of(World world) {
+        SimConfig config = world.config;
+        Prng random = world.random;
+        WireRange versions = new WireRange(UpgradeOperator.OLD_BUILD, world.firstBuild);
         ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
         List<NodeInfo> nodes =
                 LongStream.rangeClosed(1, config.nodes())
-                        .mapToObj(id -> record(new NodeId(id)))
+                        .mapToObj(id ->
+                                record(
+                                                new NodeId(id),
+                                                world.application == null ? "" : "node:" + id)
+                                        .withWire(versions))
                         .toList();
         return new SimTicket(
                 cluster,
@@ -37,8 +45,12 @@ record SimTicket(
 
     /// The record of a joining node, with its own key.
     static NodeInfo record(NodeId node) {
+        return record(node, "");
+    }
+
+    private static NodeInfo record(NodeId node, String clientAddress) {
         ByteBuffer key = ByteBuffer.allocate(NodeInfo.PIN_LENGTH).putLong(node.value());
-        return NodeInfo.joining(node, "", "").withPin(Bytes.wrap(key.array()));
+        return NodeInfo.joining(node, "", clientAddress).withPin(Bytes.wrap(key.array()));
     }
 
     /// Whether the node is a founder; other nodes join later.

@@ -21,19 +21,19 @@ public final class Simulation {
     private static final int JOINERS_MAX = 6;
 
     private final World world;
-    private final EventLoop loop;
+    final EventLoop loop;
     final SimNetwork network;
     final Invariants invariants;
     private final List<SimNode> nodes = new ArrayList<>();
     private final RequestClient requests;
     private final SimWorkload workload;
     private final FaultInjector injector;
-    private final Operator operator;
+    final Operator operator;
     private final ClusterInspector inspector;
     private final MembershipOperator membership;
     private final UpgradeOperator upgrades;
     final ShardOperator shards;
-    private final SimTicket ticket;
+    final SimTicket ticket;
     private int undecided;
 
     /// Creates the founding nodes without starting them.
@@ -59,7 +59,7 @@ public final class Simulation {
         inspector = new ClusterInspector(world, invariants, nodes);
         requests = new RequestClient(world, invariants, nodes, operator);
         workload = clients.create(world, nodes, inspector, requests);
-        ticket = SimTicket.of(config, world.random);
+        ticket = SimTicket.of(world);
         for (int id = 1; id <= config.nodes(); id++) {
             add();
         }

@@ -3,7 +3,7 @@ package dev.quorate.sim;
 import dev.quorate.api.StateMachine;
 
 /// A state machine together with its storage, which outlives crashes of the node.
-interface StoredMachine extends StateMachine {
+public interface StoredMachine extends StateMachine {
     /// The machine as found after a crash at this moment: what was not flushed may be lost.
     StoredMachine crashed(Prng random);
 

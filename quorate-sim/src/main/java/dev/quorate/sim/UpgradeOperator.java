@@ -4,6 +4,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
 
@@ -14,7 +15,7 @@ final class UpgradeOperator {
     static final int OLD_BUILD = 1;
 
     /// Supports one command more than [#OLD_BUILD].
-    static final int NEW_BUILD = 3;
+    static final int NEW_BUILD = ClusterVersion.LATEST;
 
     private static final long REPORT_NANOS = 300_000_000L;
 

@@ -23,6 +23,15 @@ final class World {
     final Prng random;
     Faults faults = Faults.NONE;
 
+    /// The build with which all nodes begin.
+    int firstBuild = UpgradeOperator.OLD_BUILD;
+
+    /// The application that runs beside each node's core; null for the simulator's own clients.
+    @Nullable SimApplication application;
+
+    /// Whether logs were rewritten by a recovery, so that their recorded history no longer holds.
+    boolean isRecovered;
+
     /// Placement settings of nodes, from their next start on.
     PlacementConfig placement = PlacementConfig.DEFAULT;
 

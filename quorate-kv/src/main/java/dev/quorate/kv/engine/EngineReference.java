@@ -16,6 +16,7 @@ public final class EngineReference implements AutoCloseable {
 
     private final Engine engine;
     private final RecentRows recent;
+    private final long bufferBytes;
     private final Runnable afterwards;
     private final AtomicInteger users;
     private final AtomicLong recordedBytes;
@@ -24,11 +25,13 @@ public final class EngineReference implements AutoCloseable {
     private EngineReference(
             Engine engine,
             RecentRows recent,
+            long bufferBytes,
             Runnable afterwards,
             AtomicInteger users,
             AtomicLong recordedBytes) {
         this.engine = engine;
         this.recent = recent;
+        this.bufferBytes = bufferBytes;
         this.afterwards = afterwards;
         this.users = users;
         this.recordedBytes = recordedBytes;
@@ -41,9 +44,14 @@ public final class EngineReference implements AutoCloseable {
 
     /// Like [#first(Engine)], with an action that runs after the engine is closed.
     public static EngineReference first(Engine engine, Runnable afterwards) {
-        RecentRows recent = new RecentRows(BUFFERS_MAX * 3 / 4);
+        return first(engine, afterwards, BUFFERS_MAX);
+    }
+
+    /// Like [#first(Engine, Runnable)], with this much memory for the buffers of all groups.
+    public static EngineReference first(Engine engine, Runnable afterwards, long bufferBytes) {
+        RecentRows recent = new RecentRows(bufferBytes * 3 / 4);
         return new EngineReference(
-                engine, recent, afterwards, new AtomicInteger(1), new AtomicLong());
+                engine, recent, bufferBytes, afterwards, new AtomicInteger(1), new AtomicLong());
     }
 
     /// The engine; must not be used after [#close()].
@@ -58,7 +66,7 @@ public final class EngineReference implements AutoCloseable {
     }
 
     private long unwrittenBytesMax() {
-        return Math.min(UNWRITTEN_MAX, BUFFERS_MAX / 4 / Math.max(1, users.get()));
+        return Math.min(UNWRITTEN_MAX, bufferBytes / 4 / Math.max(1, users.get()));
     }
 
     /// Memory for the changes that all users record for archives.
@@ -73,7 +81,7 @@ public final class EngineReference implements AutoCloseable {
         if (users.getAndUpdate(n -> n == 0 ? 0 : n + 1) == 0) {
             throw new IllegalStateException("the store is closed");
         }
-        return new EngineReference(engine, recent, afterwards, users, recordedBytes);
+        return new EngineReference(engine, recent, bufferBytes, afterwards, users, recordedBytes);
     }
 
     /// Releases the reference. Harmless when repeated.

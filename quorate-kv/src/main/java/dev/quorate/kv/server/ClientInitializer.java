@@ -4,6 +4,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
@@ -35,6 +36,11 @@ public final class ClientInitializer extends ChannelInitializer<SocketChannel> {
 
     @Override
     protected void initChannel(SocketChannel channel) {
+        serve(channel, channel.remoteAddress(), channel.localAddress());
+    }
+
+    /// Serves the client of a channel, which need not be a socket.
+    public void serve(Channel channel, InetSocketAddress remote, InetSocketAddress local) {
         CommandDispatcher dispatcher = source.get();
         LiveCounters liveCounters = dispatcher.liveCounters();
         TlsFiles tls = dispatcher.options().tls();
@@ -62,11 +68,10 @@ public final class ClientInitializer extends ChannelInitializer<SocketChannel> {
                         dispatcher.clients().nextId(),
                         dispatcher.role(),
                         dispatcher.clients().users(),
-                        text(channel.remoteAddress()),
-                        text(channel.localAddress()),
+                        text(remote),
+                        text(local),
                         System.nanoTime());
-        if (isUnprotected(channel.remoteAddress().getAddress(), session.user(), tls)
-                && !hasWarned.getAndSet(true)) {
+        if (isUnprotected(remote.getAddress(), session.user(), tls) && !hasWarned.getAndSet(true)) {
             LOG.warn(
                     "The Redis client {} of another host is connected without a password or"
                             + " certificate, as all clients of this port can be. Set a password"

@@ -3,6 +3,7 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
+import dev.quorate.node.Scheduler;
 import dev.quorate.types.KeySlot;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -45,6 +46,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final long REPEAT_MILLIS_MAX = 400;
 
     private final CommandDispatcher dispatcher;
+    private final Scheduler scheduler;
     private final LiveCounters liveCounters;
     private final ClientSession session;
     private final ClientMemory memory;
@@ -72,6 +74,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     Connection(CommandDispatcher dispatcher, ClientSession session) {
         this.dispatcher = dispatcher;
+        this.scheduler = dispatcher.route().scheduler();
         this.liveCounters = dispatcher.liveCounters();
         this.session = session;
         this.memory = dispatcher.memory();
@@ -150,18 +153,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         if (order.isRefusing() && !repeating) {
             repeating = true;
-            ctx.executor().schedule(this::repeat, repeatMillis, TimeUnit.MILLISECONDS);
+            later(repeatMillis, this::repeat);
             repeatMillis = Math.min(REPEAT_MILLIS_MAX, 2 * repeatMillis);
         }
         ctx.channel().config().setAutoRead(mayTake());
     }
 
+    private void later(long millis, Runnable action) {
+        scheduler.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> completions.add(action));
+    }
+
     private void repeat() {
         repeating = false;
-        if (!ended && context != null) {
-            order.repeat();
-            advance(context);
-        }
+        order.repeat();
     }
 
     private boolean mayTake() {
@@ -206,6 +210,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         liveCounters.commands.increment();
         PendingAnswer slot =
                 new PendingAnswer(
+                        scheduler,
                         memory,
                         session,
                         request.request(),
@@ -232,7 +237,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void answerLast(Reply reply) {
-        PendingAnswer slot = new PendingAnswer(memory, session, List.of(), 0, 0);
+        PendingAnswer slot = new PendingAnswer(scheduler, memory, session, List.of(), 0, 0);
         slot.answer(reply);
         last = slot;
         pending.add(slot);
@@ -336,16 +341,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void exclusiveEnded(Plan.Exclusive plan, PendingAnswer slot, Reply reply) {
         boolean again = ShardRoute.isTemporary(reply) && slot.ageNanos() < dispatcher.retryNanos();
-        if (again && context != null) {
-            context.executor()
-                    .schedule(
-                            () ->
-                                    completions.add(() -> {
-                                        exclusiveRuns = false;
-                                        exclusive = plan;
-                                    }),
-                            REPEAT_MILLIS_MIN,
-                            TimeUnit.MILLISECONDS);
+        if (again) {
+            later(
+                    REPEAT_MILLIS_MIN,
+                    () -> {
+                        exclusiveRuns = false;
+                        exclusive = plan;
+                    });
         } else {
             exclusiveRuns = false;
             slot.answer(reply);

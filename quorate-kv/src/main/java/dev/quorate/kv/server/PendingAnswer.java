@@ -2,6 +2,7 @@ package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.resp.Protocol;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -21,7 +22,8 @@ final class PendingAnswer implements Consumer<WriteTimes> {
     private final String command;
     private final boolean silent;
     private final long requestBytes;
-    private final long sinceNanos = System.nanoTime();
+    private final Scheduler scheduler;
+    private final long sinceNanos;
     private final List<Bytes> request;
     private long heldBytes;
     private long tookNanos;
@@ -33,11 +35,14 @@ final class PendingAnswer implements Consumer<WriteTimes> {
     /// @param request its arguments; empty if it could not be read
     /// @param heldBytes memory reserved for the request and its answer
     PendingAnswer(
+            Scheduler scheduler,
             ClientMemory memory,
             ClientSession session,
             List<Bytes> request,
             long requestBytes,
             long heldBytes) {
+        this.scheduler = scheduler;
+        this.sinceNanos = scheduler.nanos();
         this.request = request;
         this.memory = memory;
         this.protocol = session.protocol();
@@ -98,7 +103,7 @@ final class PendingAnswer implements Consumer<WriteTimes> {
     }
 
     long ageNanos() {
-        return System.nanoTime() - sinceNanos;
+        return scheduler.nanos() - sinceNanos;
     }
 
     /// The times of the answered command, for a trace.

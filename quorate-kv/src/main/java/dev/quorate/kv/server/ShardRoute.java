@@ -13,6 +13,7 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -58,6 +59,10 @@ final class ShardRoute {
         this.readOnly = options.readOnly();
         this.isReplica = role == ListenerRole.REPLICA;
         this.redirects = role != ListenerRole.PLAIN;
+    }
+
+    Scheduler scheduler() {
+        return cluster.scheduler();
     }
 
     /// Replicates a write. The future never fails.

@@ -38,7 +38,7 @@ final class WaitingCommand {
 
     private final long timeoutNanos;
     private final ShardRoute route;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final CompletableFuture<Reply> answer = new CompletableFuture<>();
 
     /// Whether the command was executed and has found nothing.
@@ -57,6 +57,7 @@ final class WaitingCommand {
         this.reading = reading;
         this.timeoutNanos = timeoutNanos;
         this.route = route;
+        this.startNanos = route.scheduler().nanos();
     }
 
     /// Plans a command with the flag `blocking`.
@@ -142,12 +143,11 @@ final class WaitingCommand {
 
     private void later(Runnable action) {
         long delay = Math.clamp(leftNanos(), 0, RETRY_NANOS);
-        CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(action);
+        route.scheduler().after(delay, action);
     }
 
     private long leftNanos() {
-        return timeoutNanos - (System.nanoTime() - startNanos);
+        return timeoutNanos - (route.scheduler().nanos() - startNanos);
     }
 
     /// Waits until an attempt may succeed. The first query for `XREAD … $` is answered at once.

@@ -35,6 +35,7 @@ public final class KvStateMachine implements ShardedStateMachine {
     private final Engine engine;
     private final Generations generations;
     private final GroupId group;
+    private final int sweepMax;
     private final @Nullable StateFile file;
     private final KeyChanges changes = new KeyChanges();
     private final KeyExport export;
@@ -55,6 +56,16 @@ public final class KvStateMachine implements ShardedStateMachine {
     /// @param engineReference closed together with this state machine
     /// @param files directory for state files, used by engines without persistence; null for none
     public KvStateMachine(EngineReference engineReference, GroupId group, @Nullable Disk files) {
+        this(engineReference, group, files, SWEEP_MAX);
+    }
+
+    /// Opens the group's keys with smaller steps of clean-up, so that a simulator reaches every
+    /// stage with few keys.
+    ///
+    /// @param sweepMax rows that one entry removes; equal on all replicas
+    public KvStateMachine(
+            EngineReference engineReference, GroupId group, @Nullable Disk files, int sweepMax) {
+        this.sweepMax = sweepMax;
         this.engineReference = engineReference;
         this.engine = engineReference.buffered();
         this.group = group;
@@ -137,13 +148,13 @@ public final class KvStateMachine implements ShardedStateMachine {
         if (recording != null) {
             recording.next(command);
         }
-        keys.sweep(command.stampMicros(), SWEEP_MAX);
-        keys.sweepFields(SWEEP_MAX);
+        keys.sweep(command.stampMicros(), sweepMax);
+        keys.sweepFields(sweepMax);
         command.forget().forEach(keys::forget);
         keys.work().begin(Work.STEPS_MAX);
         Bytes result = Bytes.EMPTY;
         if (ShardRows.isCommand(command.command())) {
-            result = ShardRows.execute(command.command(), keys);
+            result = ShardRows.execute(command.command(), keys, sweepMax);
         } else if (!command.command().isEmpty()) {
             result = ReplyCodec.encode(execute(command));
         }

@@ -15,8 +15,6 @@ import java.util.List;
 /// The commands that store and remove the keys of a vShard that moves between groups. They are
 /// created when the entry of the move is applied, and are not in logs themselves.
 final class ShardRows {
-    /// Maximum number of keys that one command removes.
-    static final int REMOVED_MAX = 1_000;
 
     /// First byte of these commands; that of a client's write is its version, which never gets
     /// here.
@@ -46,11 +44,13 @@ final class ShardRows {
     }
 
     /// Executes one of these commands.
-    static Bytes execute(Bytes command, Keyspace keys) {
+    ///
+    /// @param removedMax rows that one command removes
+    static Bytes execute(Bytes command, Keyspace keys, int removedMax) {
         BytesReader in = new BytesReader(command);
         in.u8();
         if (in.u8() == REMOVE) {
-            return keys.removeShard(new VShardId(in.i32()), REMOVED_MAX) ? MORE : Bytes.EMPTY;
+            return keys.removeShard(new VShardId(in.i32()), removedMax) ? MORE : Bytes.EMPTY;
         }
         KeyCopy.load(in.bytes(), keys);
         for (int left = in.count(8); left > 0; left--) {

@@ -1,0 +1,39 @@
+package dev.quorate.node;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/// Time, timers and waiting, for code that routes and retries requests. A node uses [#SYSTEM]; a
+/// simulator runs the same code in virtual time.
+public interface Scheduler {
+    /// The clocks and threads of this process.
+    Scheduler SYSTEM = new SystemScheduler();
+
+    /// The monotonic clock.
+    long nanos();
+
+    /// The wall clock, in microseconds since the epoch.
+    long wallMicros();
+
+    /// A random number that is not negative, to identify an operation.
+    long randomId();
+
+    /// Runs an action later, on any thread.
+    void after(long delayNanos, Runnable action);
+
+    /// Blocks like [CompletableFuture#get(long, TimeUnit)].
+    <T> T get(CompletableFuture<T> future, Duration limit)
+            throws InterruptedException, ExecutionException, TimeoutException;
+
+    /// Blocks like [CompletableFuture#join()].
+    <T> T join(CompletableFuture<T> future);
+
+    /// Blocks for a while.
+    default void sleep(long nanos) {
+        CompletableFuture<Boolean> passed = new CompletableFuture<>();
+        after(nanos, () -> passed.complete(true));
+        join(passed);
+    }
+}

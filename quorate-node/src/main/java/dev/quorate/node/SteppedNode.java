@@ -1,0 +1,126 @@
+package dev.quorate.node;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.core.NodeEffect;
+import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The client side of a node whose core is stepped by the caller: the routing, retries, backup and
+/// restore of [Quorate], without threads, links or files. For simulators; not thread-safe.
+public final class SteppedNode implements Cluster {
+    private final Scheduler scheduler;
+    private final Consumer<NodeInput> core;
+    private final List<VShardId> vshards;
+    private final Map<Long, ClientRequest> pending = new HashMap<>();
+    private final ViewTracker tracker;
+    private final MetadataPort zero;
+    private final RequestGateway gateway;
+    private final Shards shards;
+
+    /// Creates the client side of a node that has just started.
+    ///
+    /// @param core receives inputs, and steps the core with them later
+    /// @param lastRequestId ids of requests count up from here
+    /// @param vshards the vShards that a restore covers; all others are never written
+    public SteppedNode(
+            ClusterId cluster,
+            NodeId self,
+            Scheduler scheduler,
+            Consumer<NodeInput> core,
+            long lastRequestId,
+            List<VShardId> vshards) {
+        this.scheduler = scheduler;
+        this.core = core;
+        this.vshards = List.copyOf(vshards);
+        tracker = new ViewTracker(cluster, self);
+        zero = new MetadataPort(tracker);
+        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "");
+        zero.open(gateway);
+        shards = new LocalShards(gateway, tracker, new LoadMeter(scheduler.nanos()));
+    }
+
+    /// Takes an effect of the core; ignores those that do not concern clients.
+    public void accept(NodeEffect effect) {
+        if (effect instanceof NodeEffect.MetadataChanged(var _, MetadataView after)) {
+            tracker.metadataChanged(after);
+            zero.update(after);
+            tracker.publish();
+        } else if (effect instanceof NodeEffect.LeaderChanged(var group, long term, var leader)) {
+            tracker.leaderChanged(group, term, leader);
+            tracker.publish();
+        } else if (effect instanceof NodeEffect.Reply(long id, Outcome outcome)) {
+            ClientRequest request = pending.remove(id);
+            if (request != null) {
+                request.answer(outcome);
+            }
+        }
+    }
+
+    @Override
+    public ClusterView view() {
+        return tracker.view();
+    }
+
+    @Override
+    public int version() {
+        return tracker.version();
+    }
+
+    @Override
+    public Shards shards() {
+        return shards;
+    }
+
+    @Override
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    /// See [Quorate#wholeState].
+    public WholeState wholeState() {
+        return new WholeState(gateway, zero);
+    }
+
+    /// See [Quorate#restore].
+    public StateRestore restore() {
+        return new StateRestore(gateway, zero, vshards);
+    }
+
+    /// See [Quorate#group].
+    public ReplicatedGroup group(GroupId group) {
+        return new ReplicatedGroup(gateway, group);
+    }
+
+    private final class Inputs implements RequestQueue {
+        @Override
+        public boolean offer(ClientRequest request) {
+            pending.put(request.requestId(), request);
+            core.accept(request.input());
+            return true;
+        }
+
+        @Override
+        public void cancel(long requestId) {
+            pending.remove(requestId);
+            core.accept(new NodeInput.Cancel(requestId));
+        }
+
+        @Override
+        public long clockCorrectionMicros() {
+            return 0;
+        }
+
+        @Override
+        public Scheduler scheduler() {
+            return scheduler;
+        }
+    }
+}

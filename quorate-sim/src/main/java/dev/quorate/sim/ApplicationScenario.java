@@ -1,0 +1,19 @@
+package dev.quorate.sim;
+
+/// A scenario for a [SimApplication], which [SimMain] runs, replays and shrinks like a [Scenario].
+public interface ApplicationScenario {
+    /// The name on command lines.
+    String label();
+
+    /// Runs the scenario; begins with [SimCluster#create].
+    ///
+    /// @throws Violation if a check fails
+    void play(SimCluster cluster);
+
+    /// Runs the scenario with a seed.
+    ///
+    /// @throws Violation if a check fails
+    default Report run(long seed) {
+        return NamedRun.of(this).run(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+    }
+}

@@ -1,0 +1,29 @@
+package dev.quorate.sim;
+
+import dev.quorate.core.NodeEffect;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+
+/// An application in a simulated cluster: its state machines, and the code that runs beside the
+/// core of each node and sends it requests.
+public interface SimApplication {
+    /// A new, empty machine.
+    StoredMachine create(GroupId group);
+
+    /// Hash of the state in a snapshot; equal to [StoredMachine#stateHash()] of that state.
+    long snapshotHash(Bytes snapshot);
+
+    /// See [dev.quorate.api.StateMachineFactory#versionOf].
+    int versionOf(Bytes command);
+
+    /// A process has started, with this saved state of group 0.
+    void started(NodeId node, MetadataView view);
+
+    /// The core of a process has emitted an effect.
+    void effect(NodeId node, NodeEffect effect);
+
+    /// A process has crashed.
+    void crashed(NodeId node);
+}

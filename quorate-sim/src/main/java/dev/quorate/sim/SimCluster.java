@@ -1,0 +1,187 @@
+package dev.quorate.sim;
+
+import dev.quorate.core.GroupStatus;
+import dev.quorate.core.MetadataSnapshot;
+import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.storage.Journal;
+import dev.quorate.storage.JournalReader;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Moment;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One run of an [ApplicationScenario]: access to the processes, disks and time of its
+/// [Simulation].
+public final class SimCluster {
+    private final String label;
+    private final Scenario.Draw draw;
+    private @Nullable World world;
+
+    SimCluster(String label, Scenario.Draw draw) {
+        this.label = label;
+        this.draw = draw;
+    }
+
+    /// Creates the nodes without starting them. The command line may reduce the given sizes.
+    ///
+    /// @param seconds duration of [#storm]
+    /// @param build the newest cluster version that the nodes support at first
+    public void create(
+            SimApplication application, SimConfig config, Faults faults, int seconds, int build) {
+        SimConfig reduced = draw.shape(config, faults, seconds).config();
+        World created =
+                new World(
+                        label,
+                        draw.seed,
+                        draw.variant,
+                        reduced,
+                        draw.trace,
+                        new Machines(application));
+        created.application = application;
+        created.firstBuild = build;
+        world = created;
+        draw.played = new Simulation(created, Workload::new);
+    }
+
+    private record Machines(SimApplication application) implements MachineKind {
+        @Override
+        public StoredMachine create(GroupId group) {
+            return application.create(group);
+        }
+
+        @Override
+        public long snapshotHash(Bytes snapshot) {
+            return application.snapshotHash(snapshot);
+        }
+
+        @Override
+        public int versionOf(Bytes command, int build) {
+            return application.versionOf(command);
+        }
+    }
+
+    private World world() {
+        return Objects.requireNonNull(world, "the nodes are not created yet");
+    }
+
+    /// The simulation, for its faults and operators. Its own clients must not be started.
+    public Simulation simulation() {
+        return Objects.requireNonNull(draw.played, "the nodes are not created yet");
+    }
+
+    /// The source of the scenario's random choices.
+    public Prng random() {
+        return draw.random;
+    }
+
+    /// The configuration of the run.
+    public SimConfig config() {
+        return world().config;
+    }
+
+    /// The identity of the cluster.
+    public ClusterId id() {
+        return simulation().ticket.cluster();
+    }
+
+    /// Injects the run's faults for a part of its duration.
+    public void storm(double part) {
+        Variant.Shape shape = Objects.requireNonNull(draw.drawn());
+        simulation()
+                .storm(shape.faults(), Duration.ofNanos((long) (shape.storm().toNanos() * part)));
+    }
+
+    /// Runs until nothing is missing.
+    ///
+    /// @param missing what the run still waits for; empty for nothing
+    /// @throws Violation.LivenessViolation if something is missing after `limit`
+    public void await(String what, Duration limit, Supplier<String> missing) {
+        simulation().loop.await(what, () -> missing.get().isEmpty(), limit, missing);
+    }
+
+    /// Plans an action outside of all processes.
+    public void after(long delayNanos, Runnable action) {
+        world().events.after(delayNanos, action);
+    }
+
+    /// Plans an action of a process. A crash cancels it, and a pause postpones it.
+    public void plan(NodeId node, long delayNanos, Runnable action) {
+        simulation().node(node).plan(delayNanos, action);
+    }
+
+    /// The clocks of a node.
+    public Moment now(NodeId node) {
+        return simulation().node(node).now();
+    }
+
+    /// Gives an input to a node's core. Ids of requests must be positive.
+    public void post(NodeId node, NodeInput input) {
+        simulation().node(node).post(input);
+    }
+
+    /// Proposes an entry to group 0, and ignores the outcome.
+    public void propose(NodeId through, MetadataEntry entry) {
+        simulation().operator.propose(simulation().node(through), entry);
+    }
+
+    /// The latest state of group 0 on any running node; null if all are down.
+    public @Nullable MetadataView view() {
+        return simulation().operator.newestView();
+    }
+
+    /// Status of a node's replica; empty if the node is down or has none.
+    public Optional<GroupStatus> status(NodeId node, GroupId group) {
+        return simulation().node(node).status(group);
+    }
+
+    /// The machines in a node's storage; may be changed while the node is down.
+    public Map<GroupId, StoredMachine> machines(NodeId node) {
+        return simulation().node(node).machines();
+    }
+
+    /// The state of group 0 that a node has saved; null for none.
+    public @Nullable MetadataSnapshot savedMetadata(NodeId node) {
+        return simulation().node(node).storage.kept;
+    }
+
+    /// Reads the journal of a node that is down.
+    public JournalReader readJournal(NodeId node) {
+        return JournalReader.of(simulation().node(node).storage.disk.disk());
+    }
+
+    /// Opens the journal of a node that is down, for a recovery. Raft's invariants are not checked
+    /// afterwards: a recovery gives up committed entries.
+    public Journal rewriteJournal(NodeId node) {
+        world().isRecovered = true;
+        return simulation().node(node).storage.open().journal();
+    }
+
+    /// Prevents all further starts of a node.
+    public void retire(NodeId node) {
+        simulation().retire(node);
+    }
+
+    /// Adds an event to the trace.
+    public void event(String what) {
+        world().event(0, what);
+    }
+
+    /// The failure for something that must not happen.
+    public Violation unsafe(String what) {
+        return world().unsafe(what);
+    }
+
+    /// The failure for an unexpected exception of the code under test.
+    public Violation unsafe(String what, Throwable cause) {
+        return world().unsafe(what, cause);
+    }
+}

@@ -1,18 +1,16 @@
 package dev.quorate.app;
 
-import dev.quorate.app.backup.ArchivedMoments;
-import dev.quorate.app.backup.BackupDirectory;
-import dev.quorate.app.backup.BackupFailed;
+import dev.quorate.app.backup.BackupReport;
+import dev.quorate.app.backup.RestorePoint;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,40 +42,45 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            converter = TimeConverter.class,
+            converter = PointConverter.class,
             description =
                     "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z."
-                            + " Without a zone: in that of this machine.")
-    private @Nullable Instant moment;
+                        + " Without a zone: in that of this machine. `latest` takes all archived"
+                        + " changes.")
+    private RestorePoint point = new RestorePoint.LastBackup();
+
+    /// Reads a time, or `latest`.
+    static final class PointConverter implements ITypeConverter<RestorePoint> {
+        @Override
+        public RestorePoint convert(String text) {
+            return text.strip().equalsIgnoreCase(RestorePoint.LATEST)
+                    ? new RestorePoint.Latest()
+                    : new RestorePoint.At(new TimeConverter().convert(text));
+        }
+    }
 
     @Override
     public Integer call() throws IOException {
         if (onlyVerifies) {
-            try {
-                verify();
-            } catch (BackupFailed failed) {
-                throw new CommandFailure(String.valueOf(failed.getMessage()), failed);
-            }
+            verify();
             return 0;
         }
-        Instant at = moment;
-        return BackupCommand.run(
-                options, "restore", source, at == null ? Map.of() : Map.of("at", at.toString()));
+        Map<String, String> fields =
+                switch (point) {
+                    case RestorePoint.LastBackup _ -> Map.of();
+                    case RestorePoint.Latest _ -> Map.of("at", RestorePoint.LATEST);
+                    case RestorePoint.At(Instant moment) -> Map.of("at", moment.toString());
+                };
+        return BackupCommand.run(options, "restore", source, fields);
     }
 
     private void verify() throws IOException {
-        List<BackupDirectory.Content> verified = new ArrayList<>();
-        StringBuilder text = new StringBuilder();
-        for (BackupDirectory one : BackupDirectory.required(source)) {
-            BackupDirectory.Content content = one.verified();
-            verified.add(content);
-            text.append(
-                    "%s is complete: %d keys, as of %s.%n"
-                            .formatted(one.path(), content.keys(), content.time()));
+        BackupReport report = BackupReport.of(source, point);
+        options.print(
+                report.intact(),
+                report.lines().stream().map(line -> line + "\n").collect(Collectors.joining()));
+        if (!report.problems().isEmpty()) {
+            throw new CommandFailure(String.join("\n", report.problems()));
         }
-        for (ArchivedMoments.Span span : ArchivedMoments.in(source)) {
-            text.append("With --at: any moment from %s.%n".formatted(span));
-        }
-        options.print(verified, text.toString());
     }
 }

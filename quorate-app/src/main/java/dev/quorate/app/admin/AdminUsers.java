@@ -1,5 +1,6 @@
 package dev.quorate.app.admin;
 
+import dev.quorate.metadata.ClusterSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// admin.user.NAME = ROLE sha256:HASH_OF_TOKEN  or  ROLE certificate:SUBJECT  or nothing if removed
 /// ```
 public final class AdminUsers {
-    private static final String PREFIX = "admin.user.";
+    private static final String PREFIX = ClusterSettings.ADMIN_USER;
+
     private static final String TOKEN = "sha256:";
     private static final String CERTIFICATE = "certificate:";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");

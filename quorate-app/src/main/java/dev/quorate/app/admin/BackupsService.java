@@ -2,6 +2,7 @@ package dev.quorate.app.admin;
 
 import dev.quorate.app.admin.SecurityDocument.Done;
 import dev.quorate.app.backup.BackupJobs;
+import dev.quorate.app.backup.RestorePoint;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
@@ -30,7 +31,8 @@ public final class BackupsService implements HttpService {
 
     /// The body of a request.
     ///
-    /// @param at moment to restore, such as `2026-01-05T14:02:59Z`; null for that of the backup
+    /// @param at moment to restore, such as `2026-01-05T14:02:59Z`, or `latest`; null for that of
+    ///   the backup
     record Target(@Nullable String directory, @Nullable String at) {
         Path path() throws IOException {
             if (directory == null || directory.isBlank()) {
@@ -39,9 +41,13 @@ public final class BackupsService implements HttpService {
             return Path.of(directory);
         }
 
-        @Nullable Instant moment() throws IOException {
+        RestorePoint point() throws IOException {
             try {
-                return at == null ? null : Instant.parse(at);
+                return switch (at) {
+                    case null -> new RestorePoint.LastBackup();
+                    case RestorePoint.LATEST -> new RestorePoint.Latest();
+                    default -> new RestorePoint.At(Instant.parse(at));
+                };
             } catch (DateTimeParseException invalid) {
                 throw new IOException("\"at\" is no time such as 2026-01-05T14:02:59Z.", invalid);
             }
@@ -67,10 +73,8 @@ public final class BackupsService implements HttpService {
     }
 
     private Done restore(String body) throws IOException {
-        Instant moment = ReportJson.read(body, Target.class).moment();
-        return moment == null
-                ? start(body, jobs::restore, "restore")
-                : start(body, directory -> jobs.restore(directory, moment), "restore");
+        RestorePoint point = ReportJson.read(body, Target.class).point();
+        return start(body, directory -> jobs.restore(directory, point), "restore");
     }
 
     private Done stop(String body) throws IOException {

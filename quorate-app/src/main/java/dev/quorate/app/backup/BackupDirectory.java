@@ -1,6 +1,7 @@
 package dev.quorate.app.backup;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
 import dev.quorate.types.VShardId;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,12 +23,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The files of a backup: the rows of the vShards ([RowFiles]), their checksums as `sha256sum`
 /// writes them, and `backup.properties`, which is written last.
@@ -35,8 +41,12 @@ import org.jspecify.annotations.Nullable;
 /// Files that are equal to those of an earlier backup are hard links to these. So each backup is
 /// complete by itself, and any of them may be deleted.
 public final class BackupDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupDirectory.class);
     private static final String SUMS = "SHA256SUMS";
     private static final String PROPERTIES = "backup.properties";
+    private static final String USERS = "users";
+    private static final String DESCRIPTION_SUM = "description-checksum";
+    private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}");
     private static final String FORMAT = "2";
     private static final String PREFIX = "vshard-";
 
@@ -81,14 +91,71 @@ public final class BackupDirectory {
         if (new BackupDirectory(directory).isComplete()) {
             return List.of(new BackupDirectory(directory));
         }
+        return list(directory).stream()
+                .map(BackupDirectory::new)
+                .filter(BackupDirectory::isComplete)
+                .toList();
+    }
+
+    /// The entries of a directory by name; none if it does not exist.
+    static List<Path> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted()
-                    .map(BackupDirectory::new)
-                    .filter(BackupDirectory::isComplete)
-                    .toList();
+            return files.sorted().toList();
+        }
+    }
+
+    /// Directories with the name of a backup but without its description: partial copies, and
+    /// failed backups of earlier releases.
+    static List<Path> incomplete(Path directory) throws IOException {
+        return list(directory).stream()
+                .filter(one -> NAME.matcher(one.getFileName().toString()).matches())
+                .filter(one -> !new BackupDirectory(one).isComplete())
+                .toList();
+    }
+
+    /// The latest backup of each cluster that has one in a directory, the latest of all last.
+    private static SequencedMap<String, Path> clusters(Path directory) throws IOException {
+        SequencedMap<String, Path> latest = new LinkedHashMap<>();
+        for (BackupDirectory backup : in(directory)) {
+            Content content = backup.describedIfIntact();
+            if (content != null) {
+                latest.putLast(content.cluster(), backup.path());
+            }
+        }
+        return latest;
+    }
+
+    /// Checks that a cluster may add backups and changes to a directory.
+    ///
+    /// @throws BackupFailed if it is a backup, or its latest backup is of another cluster
+    static void requireTarget(Path directory, ClusterId cluster) throws IOException {
+        if (new BackupDirectory(directory).isComplete()) {
+            throw new BackupFailed(
+                    directory + " is a backup itself: name the directory that contains it");
+        }
+        Map.Entry<String, Path> latest = clusters(directory).lastEntry();
+        if (latest != null && !latest.getKey().equals(cluster.toString())) {
+            throw new BackupFailed(
+                    ("%s has backups of another cluster, %s; this one is %s. Name a new directory,"
+                         + " or move these backups away. A restored cluster is a new cluster, too.")
+                            .formatted(directory, latest.getKey(), cluster));
+        }
+    }
+
+    /// Checks that "the latest backup" of a directory is unambiguous.
+    ///
+    /// @throws BackupFailed if it has backups of several clusters
+    static void requireOneCluster(Path directory) throws IOException {
+        List<String> latest = new ArrayList<>();
+        clusters(directory)
+                .forEach((cluster, backup) -> latest.add(backup + " of cluster " + cluster));
+        if (latest.size() > 1) {
+            throw new BackupFailed(
+                    "%s has backups of several clusters: name one backup, such as %s"
+                            .formatted(directory, String.join(", or ", latest)));
         }
     }
 
@@ -105,7 +172,7 @@ public final class BackupDirectory {
     }
 
     private boolean isComplete() {
-        return Files.exists(root.resolve(PROPERTIES));
+        return !UnfinishedBackup.isUnfinished(root) && Files.exists(root.resolve(PROPERTIES));
     }
 
     /// Path of the backup.
@@ -118,40 +185,40 @@ public final class BackupDirectory {
         return root.toAbsolutePath().resolveSibling("").normalize();
     }
 
-    /// The files by checksum, without a check of their content.
-    Map<String, Path> filesBySum() throws IOException {
-        Map<String, Path> files = new HashMap<>();
-        for (String line : Files.readAllLines(root.resolve(SUMS))) {
-            String[] parts = line.split("  ", 2);
-            files.put(parts[0], root.resolve(parts[parts.length - 1]));
-        }
-        return files;
-    }
-
-    /// Creates the directory.
-    void create() throws IOException {
-        if (!Files.exists(root)) {
-            Files.createDirectories(root.toAbsolutePath().getParent());
-            // only its owner may read all keys
-            Files.createDirectory(
-                    root,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-        }
-        try (Stream<Path> files = Files.list(root)) {
-            if (files.findAny().isPresent()) {
-                throw new BackupFailed(root + " is not empty: name a new directory");
-            }
+    /// The files by checksum, without a check of their content; none if their list is damaged.
+    Map<String, Path> filesBySum() {
+        try {
+            Map<String, Path> files = new HashMap<>();
+            sums(properties()).forEach((name, sum) -> files.put(sum, root.resolve(name)));
+            return files;
+        } catch (IOException | BackupFailed damaged) {
+            LOG.warn("Taking a full backup, because {} is damaged: {}", root, damaged.getMessage());
+            return Map.of();
         }
     }
 
-    /// Deletes what an earlier attempt has left.
-    void clear() throws IOException {
-        try (Stream<Path> files = Files.list(root)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
+    /// Writes the users durably.
+    ///
+    /// @param files receives the checksum of their file
+    void writeUsers(SavedUsers users, Map<String, String> files) throws IOException {
+        Path file = root.resolve(USERS);
+        Files.write(createPrivate(file), users.encode().toByteArray());
+        force(file);
+        files.put(USERS, sumOf(file));
+    }
+
+    /// The users of a verified backup; null if an earlier release wrote it without them.
+    @Nullable SavedUsers users(Content content) throws IOException {
+        return content.files().containsKey(USERS)
+                ? SavedUsers.decode(Bytes.wrap(Files.readAllBytes(root.resolve(USERS))))
+                : null;
+    }
+
+    private static Path createPrivate(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        return Files.createFile(
+                file,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
     /// Writes a vShard durably; no file is written for one without data.
@@ -205,7 +272,8 @@ public final class BackupDirectory {
         }
 
         private void write(Path file) throws IOException {
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+            try (OutputStream out =
+                    new BufferedOutputStream(Files.newOutputStream(createPrivate(file)))) {
                 for (Bytes piece : pieces) {
                     out.write(length(piece));
                     out.write(piece.toByteArray());
@@ -223,15 +291,17 @@ public final class BackupDirectory {
     /// Links to an earlier file, after a check that it is not damaged.
     ///
     /// @return false if that is not possible
-    private static boolean link(@Nullable Path earlier, String sum, Path file) throws IOException {
-        if (earlier == null || !Files.exists(earlier) || !sumOf(earlier).equals(sum)) {
-            return false;
-        }
+    private static boolean link(@Nullable Path earlier, String sum, Path file) {
         try {
+            if (earlier == null || !sumOf(earlier).equals(sum)) {
+                return false;
+            }
+            // earlier releases wrote files that others can read
+            Files.setPosixFilePermissions(earlier, PosixFilePermissions.fromString("rw-------"));
             Files.createLink(file, earlier);
             return true;
-        } catch (FileSystemException | UnsupportedOperationException noLinks) {
-            // the file system has no links, or not so many for one file
+        } catch (IOException | UnsupportedOperationException unusable) {
+            // the file cannot be read, or the file system has no links, or not so many for one file
             return false;
         }
     }
@@ -240,7 +310,7 @@ public final class BackupDirectory {
     void complete(Content content) throws IOException {
         List<String> lines = new ArrayList<>();
         content.files().forEach((name, sum) -> lines.add(sum + "  " + name));
-        Files.write(root.resolve(SUMS), lines);
+        Files.write(createPrivate(root.resolve(SUMS)), lines);
         force(root.resolve(SUMS));
         Properties properties = new Properties();
         properties.setProperty("format", FORMAT);
@@ -252,6 +322,7 @@ public final class BackupDirectory {
         if (!content.changes().isEmpty()) {
             properties.setProperty("changes", content.changes());
         }
+        properties.setProperty(DESCRIPTION_SUM, sumOf(properties));
         StringWriter text = new StringWriter();
         properties.store(text, "Quorate backup");
         write(root.resolve(PROPERTIES), text.toString());
@@ -260,7 +331,7 @@ public final class BackupDirectory {
     /// Writes a small file durably. After a crash it is there as a whole, or not at all.
     static void write(Path file, String text) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(unfinished, text);
+        Files.writeString(createPrivate(unfinished), text);
         force(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         force(file.toAbsolutePath().resolveSibling(""));
@@ -271,14 +342,34 @@ public final class BackupDirectory {
     /// @throws BackupFailed if it is incomplete or damaged
     public Content verified() throws IOException {
         Properties properties = properties();
+        Map<String, String> files = sums(properties);
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            requireSum(root.resolve(file.getKey()), file.getValue());
+        }
+        if (files.containsKey(USERS) && !properties.containsKey(DESCRIPTION_SUM)) {
+            // only backups of earlier releases, which have no users, lack it
+            throw damaged(root.resolve(PROPERTIES));
+        }
+        return content(properties, files);
+    }
+
+    private Map<String, String> sums(Properties properties) throws IOException {
         requireSum(root.resolve(SUMS), properties.getProperty("checksums", ""));
         Map<String, String> files = new TreeMap<>();
         for (String line : Files.readAllLines(root.resolve(SUMS))) {
             String[] parts = line.split("  ", 2);
-            requireSum(root.resolve(parts[1]), parts[0]);
             files.put(parts[1], parts[0]);
         }
-        return content(properties, files);
+        return files;
+    }
+
+    /// Like [#described]; null if the description cannot be read.
+    @Nullable Content describedIfIntact() {
+        try {
+            return described();
+        } catch (IOException | BackupFailed damaged) {
+            return null;
+        }
     }
 
     /// Reads the description of the backup, without its files.
@@ -297,13 +388,23 @@ public final class BackupDirectory {
         Properties properties = new Properties();
         try (Reader in = Files.newBufferedReader(description)) {
             properties.load(in);
+        } catch (CharacterCodingException | IllegalArgumentException notText) {
+            throw new BackupFailed(description + " is damaged: use another backup", notText);
         }
         if (!FORMAT.equals(properties.getProperty("format"))) {
             throw new BackupFailed(
                     "%s has format %s; this build reads format %s"
                             .formatted(description, properties.getProperty("format"), FORMAT));
         }
+        String sum = properties.getProperty(DESCRIPTION_SUM);
+        if (sum != null && !sum.equals(sumOf(properties))) {
+            throw damaged(description);
+        }
         return properties;
+    }
+
+    private static BackupFailed damaged(Path file) {
+        return new BackupFailed(file + " is missing or damaged: use another backup");
     }
 
     private Content content(Properties properties, Map<String, String> files) {
@@ -340,8 +441,18 @@ public final class BackupDirectory {
 
     private static void requireSum(Path file, String expected) throws IOException {
         if (!Files.exists(file) || !sumOf(file).equals(expected)) {
-            throw new BackupFailed(file + " is missing or damaged: use another backup");
+            throw damaged(file);
         }
+    }
+
+    /// Checksum of the values, so that it does not depend on line ends or comments.
+    private static String sumOf(Properties properties) {
+        MessageDigest digest = sha256();
+        for (String name :
+                List.of("id", "cluster", "keys", "log-time-micros", "checksums", "changes")) {
+            digest.update(Bytes.utf8(properties.getProperty(name, "") + "\n").asBuffer());
+        }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     private static String sumOf(Path file) throws IOException {

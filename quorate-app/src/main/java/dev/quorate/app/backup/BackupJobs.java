@@ -3,11 +3,13 @@ package dev.quorate.app.backup;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,10 @@ public final class BackupJobs implements AutoCloseable {
     private final Function<Throwable, @Nullable String> explanation;
     private final JobCounters counters = new JobCounters();
     private final Path resumed;
+
+    /// Names the directory of the backup that is being written, for the clean-up after a kill.
+    private final Path writing;
+
     private BackupProgress last = BackupProgress.NONE;
     private @Nullable ChangeArchive archive;
 
@@ -34,6 +40,15 @@ public final class BackupJobs implements AutoCloseable {
         this.node = node;
         this.explanation = explanation;
         resumed = home.resolve("archive");
+        writing = home.resolve("backup-target");
+        if (Files.exists(writing)) {
+            Path target = Path.of(Files.readString(writing).strip());
+            Files.delete(writing);
+            // in the background: a slow backup disk must not delay the start
+            Thread.ofVirtual()
+                    .name("quorate-backup-clean-up")
+                    .start(() -> UnfinishedBackup.deleteAbandoned(target));
+        }
         if (Files.exists(resumed)) {
             archive = follow(Path.of(Files.readString(resumed).strip()), false);
         }
@@ -55,7 +70,17 @@ public final class BackupJobs implements AutoCloseable {
 
     private String write(Path target) throws IOException {
         ChangeArchive changes = archiveIn(target);
-        return new BackupWriter(node, counters, changes).write(target);
+        try {
+            BackupDirectory.write(writing, target + "\n");
+        } catch (IOException full) {
+            // a node with a full disk can still take a backup; after a kill the next one cleans up
+            LOG.warn("{} was not written: {}", writing, full.getMessage());
+        }
+        try {
+            return new BackupWriter(node, counters, changes).write(target);
+        } finally {
+            Files.deleteIfExists(writing);
+        }
     }
 
     private synchronized @Nullable ChangeArchive archiveIn(Path target) {
@@ -73,6 +98,11 @@ public final class BackupJobs implements AutoCloseable {
             throw new IllegalArgumentException(
                     "The node archives changes in %s. End that with --stop before."
                             .formatted(archive.backups()));
+        }
+        try {
+            BackupDirectory.requireTarget(target, node.view().cluster());
+        } catch (BackupFailed refused) {
+            throw new IllegalArgumentException(refused.getMessage(), refused);
         }
         start("backup", target, () -> archived(target));
         if (archive == null) {
@@ -93,7 +123,12 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private ChangeArchive follow(Path target, boolean creates) {
-        return new ChangeArchive(node, target, creates, () -> backupIfIdle(target), this::sentence);
+        return new ChangeArchive(
+                node,
+                target,
+                creates,
+                () -> backupIfIdle(target),
+                failure -> sentence(failure, target.toString()));
     }
 
     /// A backup that the archive needs; it asks again if another job runs.
@@ -138,12 +173,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @param source the backup, or a directory of which the latest one is loaded
     /// @throws IllegalArgumentException if another job runs
     public void restore(Path source) {
-        start(
-                "restore",
-                source,
-                () ->
-                        new BackupLoader(node, counters)
-                                .load(BackupDirectory.required(source).getLast()));
+        restore(source, new RestorePoint.LastBackup());
     }
 
     /// Starts to load the state of a moment between backups, or after the latest one; otherwise
@@ -151,7 +181,49 @@ public final class BackupJobs implements AutoCloseable {
     ///
     /// @param source a directory with backups and archived changes
     public void restore(Path source, Instant moment) {
-        start("restore", source, () -> new BackupLoader(node, counters).load(source, moment));
+        restore(source, new RestorePoint.At(moment));
+    }
+
+    /// Starts to load any state of a directory; otherwise like [#restore(Path)].
+    public void restore(Path source, RestorePoint point) {
+        start("restore", source, () -> load(source, point));
+    }
+
+    private String load(Path source, RestorePoint point) throws IOException {
+        BackupDirectory.requireOneCluster(source);
+        BackupDirectory backup = BackupDirectory.required(source).getLast();
+        String skipped =
+                BackupDirectory.incomplete(source).stream()
+                        .filter(one -> one.compareTo(backup.path()) > 0)
+                        .map(
+                                " Warning: the later backup %s is incomplete and was not used."
+                                        ::formatted)
+                        .collect(Collectors.joining());
+        BackupLoader loader = new BackupLoader(node, counters);
+        return switch (point) {
+            case RestorePoint.At(Instant moment) -> loader.load(source, moment);
+            case RestorePoint.LastBackup _ -> loader.load(backup) + laterChanges(backup) + skipped;
+            case RestorePoint.Latest _ -> {
+                Instant moment = ArchivedMoments.latestAfter(backup);
+                yield moment == null
+                        ? loader.load(backup) + " No later changes are archived." + skipped
+                        : loader.load(backup.path(), moment) + skipped;
+            }
+        };
+    }
+
+    private static String laterChanges(BackupDirectory backup) {
+        try {
+            Instant moment = ArchivedMoments.latestAfter(backup);
+            return moment == null
+                    ? ""
+                    : " Later changes, up to "
+                            + moment
+                            + ", are archived and were not restored:"
+                            + " `--at latest` restores them, into a new cluster.";
+        } catch (BackupFailed | IOException damaged) {
+            return " Later changes were archived and not restored: " + damaged.getMessage() + ".";
+        }
     }
 
     private interface Work {
@@ -172,9 +244,15 @@ public final class BackupJobs implements AutoCloseable {
         Thread.ofVirtual().name("quorate-" + kind).start(() -> run(work));
     }
 
-    private String sentence(Exception failure) {
+    private String sentence(Throwable thrown, String directory) {
+        Throwable failure =
+                thrown instanceof UncheckedIOException io
+                        ? Objects.requireNonNull(io.getCause())
+                        : thrown;
         String plain =
-                failure instanceof IOException ? failure.getMessage() + "." : failure.toString();
+                failure instanceof IOException
+                        ? directory + ": " + failure.getMessage() + "."
+                        : failure.toString();
         return Objects.requireNonNullElse(explanation.apply(failure), plain);
     }
 
@@ -187,9 +265,9 @@ public final class BackupJobs implements AutoCloseable {
             state = "failed";
             sentence = String.valueOf(expected.getMessage());
             LOG.warn("The {} has failed: {}", progress().kind(), sentence);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             state = "failed";
-            sentence = sentence(e);
+            sentence = sentence(e, progress().directory());
             LOG.warn("The {} has failed", progress().kind(), e);
         }
         BackupProgress now = progress();

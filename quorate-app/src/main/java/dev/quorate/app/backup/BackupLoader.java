@@ -37,6 +37,7 @@ final class BackupLoader {
         counters.keys(content.keys());
         StateRestore restore = node.restore();
         long number = restore.begin(content.id(), this::requireEmpty);
+        String users = restoreUsers(source.users(content), number);
         VShardWorkers.forAll(
                 VShardWorkers.all(),
                 vshard -> {
@@ -45,7 +46,8 @@ final class BackupLoader {
                     return "";
                 });
         restore.end();
-        return "Backup " + content.id() + " is restored: " + content.keys() + " keys.";
+        return "Backup %s is restored: %d keys. It is of cluster %s, as of %s.%s"
+                .formatted(content.id(), content.keys(), content.cluster(), content.time(), users);
     }
 
     /// Loads the state of a moment: the latest backup before it, and the changes up to it.
@@ -58,9 +60,11 @@ final class BackupLoader {
         BackupDirectory.Content content = source.verified();
         counters.keys(content.keys());
         StateRestore restore = node.restore();
+        SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
         long number = restore.begin(name, this::requireEmpty);
+        String users = restoreUsers(saved, number);
         long[] pieces = new long[VShardId.COUNT];
         VShardWorkers.forAll(
                 VShardWorkers.all(),
@@ -88,8 +92,15 @@ final class BackupLoader {
                     return "";
                 });
         restore.end();
-        return "The state of %s is restored, from backup %s and the changes after it."
-                .formatted(moment, content.id());
+        return "The state of %s is restored, from backup %s and the changes after it.%s"
+                .formatted(moment, content.id(), users);
+    }
+
+    /// Must run before the first vShard is activated: its keys can be read from then on.
+    private String restoreUsers(@Nullable SavedUsers users, long number) {
+        return users == null
+                ? " " + BackupReport.NO_USERS
+                : users.restoreInto(node.settings(), number);
     }
 
     private void load(

@@ -7,11 +7,9 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
@@ -60,18 +58,16 @@ final class BackupWriter {
     ///
     /// @return a sentence with the result
     String write(Path parent) throws IOException {
+        BackupDirectory.requireTarget(parent, node.view().cluster());
+        UnfinishedBackup.deleteAbandoned(parent);
         List<BackupDirectory> others = BackupDirectory.in(parent);
-        if (!others.isEmpty() && others.getLast().path().equals(parent)) {
-            throw new BackupFailed(
-                    parent + " is a backup itself: name the directory that contains it");
-        }
         Map<String, Path> earlier = others.isEmpty() ? Map.of() : others.getLast().filesBySum();
-        Instant name = Instant.now();
-        while (Files.exists(parent.resolve(NAME.format(name)))) {
-            name = name.plusSeconds(1);
+        try (UnfinishedBackup target = UnfinishedBackup.begin(parent)) {
+            return write(target, earlier);
         }
-        BackupDirectory target = new BackupDirectory(parent.resolve(NAME.format(name)));
-        target.create();
+    }
+
+    private String write(UnfinishedBackup target, Map<String, Path> earlier) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return writeOnce(target, earlier);
@@ -84,15 +80,18 @@ final class BackupWriter {
         }
     }
 
-    private String writeOnce(BackupDirectory target, Map<String, Path> earlier) throws IOException {
+    private String writeOnce(UnfinishedBackup unfinished, Map<String, Path> earlier)
+            throws IOException {
         counters.reset();
-        target.clear();
+        BackupDirectory target = unfinished.emptied();
         // before the cut: changes may be stored in the backup, too, but none may be missing
         ChangePosition changes = archive == null ? null : archive.position();
         Cut cut = cut();
         counters.keys(cut.keys());
         try {
             Map<String, String> files = new ConcurrentSkipListMap<>();
+            // the cut has confirmed this node's view of group 0
+            target.writeUsers(SavedUsers.of(node.settings().all().now()), files);
             AtomicLong newBytes = new AtomicLong();
             VShardWorkers.forAll(
                     VShardWorkers.all(),
@@ -111,11 +110,12 @@ final class BackupWriter {
                             cut.stampMicros(),
                             changes == null ? "" : changes.toString(),
                             files));
+            Path published = unfinished.publish();
             if (archive != null && changes != null) {
-                archive.backedUp(target.path(), changes);
+                archive.backedUp(published, changes);
             }
             return "Backup %s has %d keys, and %,d bytes that the one before did not have: %s."
-                    .formatted(id, cut.keys(), newBytes.get(), target.path());
+                    .formatted(id, cut.keys(), newBytes.get(), published);
         } finally {
             groups.end(cut.number(), cut.owners());
         }

@@ -1,6 +1,7 @@
 package dev.quorate.app.backup;
 
 import dev.quorate.node.Quorate;
+import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,6 +40,9 @@ final class ChangeArchive implements AutoCloseable {
 
     /// Files that no backup needs are kept for this long: the first backup may not be complete yet.
     private static final Duration UNUSED_MAX = Duration.ofDays(2);
+
+    /// Changes of users that one round stores; of more, only the last one is added.
+    private static final int USER_CHANGES_MAX = 16;
 
     private final Quorate node;
     private final Path backups;
@@ -189,12 +195,18 @@ final class ChangeArchive implements AutoCloseable {
 
     /// Writes one sequence.
     private void follow() throws IOException, InterruptedException {
+        BackupDirectory.requireTarget(backups, node.view().cluster());
         ChangeFollower follower = new ChangeFollower(node, BYTES_MAX);
-        try (ChangeWriter out = new ChangeWriter(backups, creates())) {
+        BlockingDeque<ChangeReader.UsersChange> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
+        try (Subscription _ = followUsers(users);
+                ChangeWriter out = new ChangeWriter(backups, creates())) {
             do {
                 String late = "";
                 try {
                     ChangeFollower.Round round = follower.round();
+                    for (var change = users.poll(); change != null; change = users.poll()) {
+                        out.writeUsers(change);
+                    }
                     out.write(round.changes(), round.untilMicros());
                     written(out, round.untilMicros());
                     if (round.isLast()) {
@@ -213,6 +225,21 @@ final class ChangeArchive implements AutoCloseable {
         } finally {
             follower.end();
         }
+    }
+
+    private Subscription followUsers(BlockingDeque<ChangeReader.UsersChange> changes) {
+        return node.settings()
+                .all()
+                .listen((before, after) -> {
+                    SavedUsers users = SavedUsers.of(after);
+                    if (!users.equals(SavedUsers.of(before))) {
+                        var change =
+                                new ChangeReader.UsersChange(node.wholeState().nowMicros(), users);
+                        while (!changes.offerLast(change)) {
+                            changes.pollLast();
+                        }
+                    }
+                });
     }
 
     private synchronized void written(ChangeWriter out, long untilMicros) {

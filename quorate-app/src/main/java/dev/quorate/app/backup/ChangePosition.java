@@ -43,6 +43,16 @@ record ChangePosition(String sequence, int file, long offset) {
         return sequence.equals(from.sequence) && file >= from.file;
     }
 
+    /// Whether reading the same sequence up to `end` has reached this position.
+    boolean isReachedBy(ChangePosition end) {
+        return end.isNeededFor(this) && (file < end.file || offset <= end.offset);
+    }
+
+    /// Another offset in the same file.
+    ChangePosition at(long other) {
+        return new ChangePosition(sequence, file, other);
+    }
+
     /// The beginning of the next file.
     ChangePosition nextFile() {
         return new ChangePosition(sequence, file + 1, 0);

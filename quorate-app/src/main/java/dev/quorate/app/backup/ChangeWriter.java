@@ -19,9 +19,10 @@ import java.util.zip.CRC32C;
 /// owns it.
 final class ChangeWriter implements AutoCloseable {
     static final int MAGIC = 0x51434847;
-    static final int VERSION = 1;
+    static final int VERSION = 2;
     static final int CHANGES = 1;
     static final int UNTIL = 2;
+    static final int USERS = 3;
     static final int FRAME_BYTES = 1 << 20;
     private static final long FILE_BYTES = 64L << 20;
 
@@ -97,8 +98,10 @@ final class ChangeWriter implements AutoCloseable {
         }
         if (position.offset() > FILE_BYTES) {
             ChangePosition next = position.nextFile();
+            long size = file.position();
+            file.force(false);
             file.close();
-            file = create(next, position.offset());
+            file = create(next, size);
             position = next;
         }
         BytesWriter frame = new BytesWriter().u8(CHANGES);
@@ -115,6 +118,16 @@ final class ChangeWriter implements AutoCloseable {
         append(new BytesWriter().u8(UNTIL).i64(untilMicros).finish());
         file.force(false);
         position = new ChangePosition(position.sequence(), position.file(), file.position());
+    }
+
+    /// Stores all users after a change of one; durable with the next round.
+    void writeUsers(ChangeReader.UsersChange change) throws IOException {
+        append(
+                new BytesWriter()
+                        .u8(USERS)
+                        .i64(change.micros())
+                        .bytes(change.users().encode())
+                        .finish());
     }
 
     private void append(Bytes frame) throws IOException {

@@ -22,9 +22,11 @@ import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,9 @@ class BackupJobsTest {
         assertThat(files.verified().keys()).as("saved by an editor").isEqualTo(50);
         Files.writeString(properties, description.replace("format=2", "format=9"));
         assertThatThrownBy(files::verified).hasMessageContaining("this build reads format 2");
+        Files.writeString(properties, description.replace("micros=1", "micros=3"));
+        assertThatThrownBy(files::verified)
+                .hasMessageContaining(properties + " is missing or damaged");
         Files.delete(properties);
         assertThatThrownBy(files::verified).hasMessageContaining("contains no complete backup");
         Files.writeString(properties, description);
@@ -160,6 +165,71 @@ class BackupJobsTest {
             jobs.restore(backup);
             assertThat(ended(jobs).sentence()).contains("this cluster has 51 keys");
         }
+    }
+
+    @Test
+    void anUnfinishedBackupIsNeverListedAndIsDeletedUnlessItIsBeingWritten() throws Exception {
+        Path killed = Files.createDirectory(directory.resolve(".unfinished-1"));
+        try (UnfinishedBackup running = UnfinishedBackup.begin(directory)) {
+            BackupDirectory files = running.emptied();
+            files.complete(new BackupDirectory.Content("id", "cluster", 0, 0, "", Map.of()));
+            assertThat(BackupDirectory.in(directory)).isEmpty();
+            assertThat(problems(directory))
+                    .contains(killed + " is incomplete")
+                    .doesNotContain(files.path() + " ");
+            UnfinishedBackup.deleteAbandoned(directory);
+            assertThat(BackupDirectory.list(directory)).containsExactly(files.path());
+        }
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void usersAreRestoredAndTheNewClusterNeedsItsOwnDirectory() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
+            node.settings().set("redis.user.default", "off");
+            node.settings().set("admin.user.amy", "admin sha256:old");
+            node.settings().set("admin.user.max", "viewer sha256:old");
+            set(node, KEYS.getFirst());
+            Path damaged = backup(jobs(node), backups);
+            Files.delete(damaged.resolve("SHA256SUMS"));
+            for (Path file : BackupDirectory.list(backup(jobs(node), backups))) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .isEqualTo("rw-------");
+            }
+            Path partial = Files.createDirectory(backups.resolve("99990101-000000"));
+            assertThat(problems(backups))
+                    .contains(partial + " is incomplete", damaged + "/SHA256SUMS is missing");
+        }
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
+                Quorate node = Quorate.startSingle(directory.resolve("node2"), machines)) {
+            node.settings().set("redis.user.default", "on nopass ~* +@all");
+            node.settings().set("admin.user.amy", "admin sha256:new");
+            BackupJobs jobs = jobs(node);
+            jobs.restore(backups);
+            assertThat(ended(jobs).sentence())
+                    .contains(
+                            "Users restored: 2",
+                            "admin.user.amy",
+                            "is incomplete and was not used");
+            assertThat(node.settings().all().now())
+                    .containsEntry("redis.user.default", "off")
+                    .containsEntry("admin.user.amy", "admin sha256:new")
+                    .containsEntry("admin.user.max", "viewer sha256:old");
+
+            jobs.backup(backups);
+            assertThat(ended(jobs).sentence()).contains("has backups of another cluster");
+            assertThatThrownBy(() -> jobs.archive(backups)).hasMessageContaining("another cluster");
+            Files.move(backup(jobs, directory.resolve("own")), backups.resolve("moved"));
+            jobs.restore(backups);
+            assertThat(ended(jobs).sentence()).contains("several clusters");
+            assertThat(problems(backups)).contains("several clusters");
+        }
+    }
+
+    private static String problems(Path backups) throws IOException {
+        return BackupReport.of(backups, new RestorePoint.LastBackup()).problems().toString();
     }
 
     private BackupJobs jobs(Quorate node) throws IOException {

@@ -61,12 +61,16 @@ class ChangeArchiveTest {
                 assertThat(ended(jobs))
                         .returns("done", BackupProgress::state)
                         .returns("", job -> job.archive().problem());
+                node.settings().set("redis.user.app", "first");
+                set(node, KEY, "earlier");
                 first = set(node, KEY, "first");
+                node.settings().set("redis.user.app", "second");
                 set(node, OTHER, "value");
                 second = set(node, KEY, "second");
                 delete(node, KEY);
                 awaitRestorable(jobs, Instant.now());
             }
+            node.settings().set("redis.user.app", "third");
             gap = set(node, OTHER, "unrecorded");
             try (BackupJobs jobs = new BackupJobs(node, _ -> null, home)) {
                 awaitRestorable(jobs, Instant.now());
@@ -95,6 +99,8 @@ class ChangeArchiveTest {
         restored(backups, third, "third", "unrecorded");
         List<ArchivedMoments.Span> spans = ArchivedMoments.in(backups);
         assertThat(spans).hasSize(2);
+        assertThat(BackupReport.of(backups, new RestorePoint.At(first)).problems()).isEmpty();
+        assertThat(BackupReport.of(backups, new RestorePoint.At(gap)).problems()).hasSize(1);
         for (Instant other : List.of(first.minusSeconds(99), gap, third.plusSeconds(99))) {
             assertThatThrownBy(() -> ArchivedMoments.backupFor(backups, other))
                     .hasMessage(
@@ -210,7 +216,7 @@ class ChangeArchiveTest {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
                 Quorate node = Quorate.startSingle(directory.resolve("node2"), machines);
                 BackupJobs jobs = new BackupJobs(node, _ -> null, directory.resolve("node2"))) {
-            jobs.restore(backups, moment);
+            jobs.restore(backups, new RestorePoint.Latest());
             assertThat(ended(jobs).state()).isEqualTo("done");
             set(node, OTHER, "changed");
             assertThat(list(node)).hasSize(3);
@@ -274,6 +280,7 @@ class ChangeArchiveTest {
             jobs.restore(backups, moment);
             assertThat(ended(jobs).sentence()).contains("The state of " + moment + " is restored");
             assertThat(get(node, KEY)).isEqualTo(key);
+            assertThat(node.settings().get("redis.user.app")).isEqualTo(key);
             assertThat(get(node, OTHER)).isEqualTo(other);
         }
     }

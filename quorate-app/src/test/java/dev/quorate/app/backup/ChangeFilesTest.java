@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,43 @@ class ChangeFilesTest {
             file.truncate(cut.offset());
         }
         assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(until - 2);
+    }
+
+    @Test
+    void everyFlippedBitIsDamageButNoInterruptedWriteIs() throws Exception {
+        ChangePosition start;
+        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+            out.write(List.of(), 1);
+            start = out.position();
+            out.write(List.of(new RowChange(2, KEY, KEY)), 2);
+            out.write(List.of(new RowChange(3, KEY, null)), 3);
+        }
+        Path file = start.path(directory);
+        byte[] whole = Files.readAllBytes(file);
+        for (int at = (int) start.offset(); at < whole.length; at++) {
+            Files.write(file, Arrays.copyOf(whole, at));
+            assertThat(damage(start)).as("cut at %d", at).isNull();
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] changed = whole.clone();
+                changed[at] ^= (byte) (1 << bit);
+                Files.write(file, changed);
+                assertThat(damage(start))
+                        .as("byte %d, bit %d", at, bit)
+                        .startsWith(file + " is damaged");
+            }
+        }
+        Files.write(file, Arrays.copyOf(whole, 4096));
+        assertThat(damage(start)).as("unwritten blocks").isNull();
+        Files.write(file, whole);
+        Files.write(start.nextFile().nextFile().path(directory), whole);
+        assertThat(damage(start)).isEqualTo(start.nextFile().path(directory) + " is missing");
+    }
+
+    private String damage(ChangePosition from) throws IOException {
+        try (ChangeReader in = new ChangeReader(directory, from)) {
+            in.skipTo(Long.MAX_VALUE);
+            return in.damage();
+        }
     }
 
     private int read(ChangePosition from) throws IOException {

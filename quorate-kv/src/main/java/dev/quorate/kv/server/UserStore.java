@@ -8,6 +8,12 @@ import java.util.TreeMap;
 
 /// Where the users of the Redis listeners are kept, and the rules of each as text. Thread-safe.
 public interface UserStore {
+    /// Prefix of the cluster settings that hold the rules of users.
+    String PREFIX = "redis.user.";
+
+    /// The cluster setting that changes when a restore has replaced users.
+    String RESTORED = "cluster.users-restored";
+
     /// Rules by name. Changes are seen in later calls.
     Map<String, String> users();
 
@@ -40,7 +46,6 @@ public interface UserStore {
     /// Users of the whole cluster.
     static UserStore of(SharedSettings settings) {
         return new UserStore() {
-            private static final String PREFIX = "redis.user.";
 
             @Override
             public Map<String, String> users() {

@@ -1,0 +1,73 @@
+package dev.quorate.app.backup;
+
+import dev.quorate.kv.server.UserStore;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.node.coordination.SharedSettings;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The Redis and admin users of a cluster at one moment, with the hashes of their passwords and
+/// tokens.
+///
+/// @param settings the cluster settings that define them
+record SavedUsers(SortedMap<String, String> settings) {
+    /// The users among the settings of a cluster.
+    static SavedUsers of(Map<String, String> all) {
+        SortedMap<String, String> users = new TreeMap<>();
+        all.forEach((name, value) -> {
+            boolean isUser =
+                    name.startsWith(UserStore.PREFIX)
+                            || name.startsWith(ClusterSettings.ADMIN_USER);
+            if (isUser && !value.isEmpty()) {
+                users.put(name, value);
+            }
+        });
+        return new SavedUsers(users);
+    }
+
+    static SavedUsers decode(Bytes encoded) {
+        Map<String, String> users = new TreeMap<>();
+        BytesReader in = new BytesReader(encoded);
+        while (in.hasMore()) {
+            users.put(in.bytes().toUtf8(), in.bytes().toUtf8());
+        }
+        return of(users);
+    }
+
+    Bytes encode() {
+        BytesWriter out = new BytesWriter();
+        settings.forEach((name, value) -> out.bytes(Bytes.utf8(name)).bytes(Bytes.utf8(value)));
+        return out.finish();
+    }
+
+    /// Adds the users to a cluster. A user who has a credential there keeps it: it is newer than
+    /// the backup, and the operator may be using it for this restore. Idempotent.
+    ///
+    /// @param restore the number of the restore
+    /// @return sentences for the operator, each after a space
+    String restoreInto(SharedSettings cluster, long restore) {
+        if (settings.isEmpty()) {
+            return "";
+        }
+        List<String> kept = new ArrayList<>();
+        settings.forEach((name, saved) -> {
+            String present = cluster.get(name);
+            if (present.isEmpty() || List.of(present.split(" ")).contains("nopass")) {
+                cluster.set(name, saved);
+            } else if (!present.equals(saved)) {
+                kept.add(name);
+            }
+        });
+        cluster.set(UserStore.RESTORED, Long.toString(restore));
+        String restored = " Users restored: %d.".formatted(settings.size() - kept.size());
+        return kept.isEmpty()
+                ? restored
+                : restored + " Kept as this cluster defines them: " + String.join(", ", kept) + ".";
+    }
+}

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -135,6 +136,7 @@ final class ClusterController {
             entries.addAll(
                     Rebalancer.automatic(view, turn.loads().current(), turn.now().wallMicros()));
         }
+        entries.addAll(Leftovers.removals(view));
         for (MetadataEntry entry : entries) {
             zero.step(
                     new RaftInput.Propose(

@@ -353,7 +353,10 @@ public final class NodeCore {
             // the shell has logged it
             case PeerMessage.Refusal _ -> {}
             // handled by the shell: failure detector and transport
-            case PeerMessage.Gossip _, PeerMessage.OwnAddress _, PeerMessage.PeerAddress _ -> {}
+            case PeerMessage.AnswerPart _,
+                    PeerMessage.Gossip _,
+                    PeerMessage.OwnAddress _,
+                    PeerMessage.PeerAddress _ -> {}
         }
     }
 

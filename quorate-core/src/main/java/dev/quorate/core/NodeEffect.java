@@ -109,8 +109,20 @@ public sealed interface NodeEffect {
     /// @param attempt of the move
     /// @param number of the piece, from [#FIRST] on, or one of the other constants
     /// @param bytesMax approximate size of the piece
-    record CopyShard(GroupId group, VShardId vshard, long attempt, long number, int bytesMax)
+    /// @param maySplit whether all nodes can load a large piece in parts
+    record CopyShard(
+            GroupId group,
+            VShardId vshard,
+            long attempt,
+            long number,
+            int bytesMax,
+            boolean maySplit)
             implements ForStateMachine {
+        /// A request for a whole piece.
+        public CopyShard(GroupId group, VShardId vshard, long attempt, long number, int bytesMax) {
+            this(group, vshard, attempt, number, bytesMax, /* maySplit= */ false);
+        }
+
         /// Asks only for the vShard's row.
         public static final long ONLY_ROW = 0;
 

@@ -8,9 +8,11 @@ import dev.quorate.core.Request.Content;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataFormatException;
+import dev.quorate.session.LoadParts;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class RequestCheck {
         int needed;
         try {
             needed = versionNeeded(content);
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             // thrown by the application's code, which must not stop the node
             return new Rejected(
                     Code.INVALID,
@@ -68,7 +70,9 @@ final class RequestCheck {
             return MetadataCodec.versionOf(MetadataCodec.decode(content.payload()));
         }
         if (content.kind() == Kind.SESSION_WRITE && ShardChange.isOne(content.payload())) {
-            return ShardChange.VERSION;
+            return LoadParts.isPart(ShardChange.decode(content.payload()))
+                    ? ClusterVersion.V4
+                    : ShardChange.VERSION;
         }
         return versionOf.applyAsInt(
                 content.kind() == Kind.SESSION_WRITE
@@ -76,12 +80,20 @@ final class RequestCheck {
                         : content.payload());
     }
 
+    /// Why a payload fits no log entry or frame; null if it does.
+    static @Nullable String sizeProblem(Bytes payload) {
+        return payload.length() > NodeCore.COMMAND_BYTES_MAX
+                ? "a request of "
+                        + payload.length()
+                        + " bytes is larger than "
+                        + NodeCore.COMMAND_BYTES_MAX
+                : null;
+    }
+
     private static @Nullable String problem(GroupId group, Kind kind, Bytes payload) {
-        if (payload.length() > NodeCore.COMMAND_BYTES_MAX) {
-            return "a request of "
-                    + payload.length()
-                    + " bytes is larger than "
-                    + NodeCore.COMMAND_BYTES_MAX;
+        String tooLarge = sizeProblem(payload);
+        if (tooLarge != null) {
+            return tooLarge;
         }
         if (kind == Kind.SESSION_WRITE) {
             return sessionProblem(group, payload);

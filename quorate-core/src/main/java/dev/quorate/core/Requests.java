@@ -73,6 +73,12 @@ final class Requests {
             refuse(request, Code.STOPPING, Retry.LATER, null, closed);
             return null;
         }
+        // the node's own requests have not passed the other checks
+        String tooLarge = RequestCheck.sizeProblem(content.payload());
+        if (tooLarge != null) {
+            refuse(request, Code.INVALID, Retry.NEVER, null, tooLarge);
+            return null;
+        }
         if (!table.hasRoomFor(request, limits)) {
             refuse(
                     request,

@@ -10,6 +10,7 @@ import dev.quorate.metadata.VShardMoves;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -174,7 +175,8 @@ final class ShardMover {
                                 row.vshard(),
                                 one.move.attempt(),
                                 number,
-                                pieceBytes()));
+                                pieceBytes(),
+                                metadata.view().version() >= ClusterVersion.V4));
             }
             case Action.Send(GroupId group, ShardChange change) ->
                     send(one, group, Request.Kind.SESSION_WRITE, change.encode());

@@ -135,10 +135,7 @@ final class QueryRunner {
             refuse(query, Code.UNSUPPORTED, "its state machine keeps no versions");
             return true;
         }
-        if (open.hasMoved(query)) {
-            refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
-            return true;
-        }
+
         // a repeated query sees what was applied meanwhile
         QueryContext context =
                 new QueryContext(
@@ -147,6 +144,10 @@ final class QueryRunner {
                         wallMicros,
                         query.asOfMicros());
         try {
+            if (open.hasMoved(query)) {
+                refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
+                return true;
+            }
             @Nullable Bytes answer = open.machine().query(query.query(), context);
             if (answer == null) {
                 refuse(query, Code.QUERY_FAILED, "its state machine returned null");
@@ -166,8 +167,8 @@ final class QueryRunner {
         } catch (GoneBack back) {
             // the next apply or flush reopens it
             refuse(query, Code.OVERLOADED, String.valueOf(back.getMessage()));
-        } catch (RuntimeException failure) {
-            // a query changes no state, so the machine stays open
+        } catch (Exception | Error failure) {
+            // a query changes no state, so the machine stays open, also after a stack overflow
             log.warn("Query failed in the state machine of " + query.group(), failure);
             refuse(query, Code.QUERY_FAILED, "its state machine threw " + failure);
         }

@@ -5,22 +5,44 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeInput.ShardCopied;
 import dev.quorate.core.NodeInput.ShardCopied.Status;
+import dev.quorate.session.LoadParts;
 import dev.quorate.session.SessionedMachine;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The copies of one group's vShards that are being sent to other groups.
 final class ShardCopies {
+    /// A piece is split if it exceeds the requested size by this factor. Parts are written twice,
+    /// so the largest value of the key-value store stays below it.
+    private static final int SPLIT_FACTOR = 6;
+
+    private static final int PART_BYTES_MIN = 256;
+
+    /// A part of a large piece.
+    ///
+    /// @param isLast whether it completes a piece that was the last one
+    /// @param row the vShard's row when the piece was copied
+    /// @param mark its mark at that time
+    private record Part(
+            Remembered content, boolean isLast, @Nullable ShardRow row, @Nullable ShardRow mark) {}
+
     /// A copy in progress.
     ///
     /// @param sent names of the session writes whose results were copied
-    private record Open(long attempt, ShardedStateMachine.Copy copy, Set<Bytes> sent) {}
+    /// @param parts what is left to send of a large piece
+    private record Open(
+            long attempt, ShardedStateMachine.Copy copy, Set<Bytes> sent, ArrayDeque<Part> parts) {}
 
     private final TreeMap<VShardId, Open> copies = new TreeMap<>();
 
@@ -40,24 +62,79 @@ final class ShardCopies {
         Open open = copies.get(vshard);
         if (request.number() == CopyShard.FIRST) {
             close(copies.remove(vshard));
-            open = new Open(request.attempt(), machine.copy(vshard), new HashSet<>());
+            open =
+                    new Open(
+                            request.attempt(),
+                            machine.copy(vshard),
+                            new HashSet<>(),
+                            new ArrayDeque<>());
             copies.put(vshard, open);
         } else if (open == null || open.attempt() != request.attempt()) {
             // the machine was closed and opened again: what has changed meanwhile is not known
             return answer(request, Status.LOST, sessions);
         }
+        return open.parts().isEmpty()
+                ? nextPiece(request, sessions, open)
+                : nextPart(request, sessions, open);
+    }
+
+    private static ShardCopied nextPiece(CopyShard request, SessionedMachine sessions, Open open) {
+        VShardId vshard = request.vshard();
         List<Remembered> results = new ArrayList<>();
         int bytes = results(request, sessions, open, results);
         ShardedStateMachine.Piece piece = open.copy().next(Math.max(1, request.bytesMax() - bytes));
+        boolean isLast = piece.isLast() && bytes < request.bytesMax();
+        int partBytes = Math.max(PART_BYTES_MIN, request.bytesMax());
+        if (!request.maySplit()
+                || (long) bytes + piece.content().length() <= (long) SPLIT_FACTOR * partBytes) {
+            return copied(request, sessions, piece.content(), results, isLast);
+        }
+        ShardTable shards = sessions.shards();
+        Iterator<Remembered> parts =
+                LoadParts.split(vshard, piece.content(), results, partBytes).iterator();
+        while (parts.hasNext()) {
+            Remembered part = parts.next();
+            open.parts()
+                    .add(
+                            new Part(
+                                    part,
+                                    isLast && !parts.hasNext(),
+                                    shards.row(vshard),
+                                    shards.markOf(vshard)));
+        }
+        return nextPart(request, sessions, open);
+    }
+
+    private static ShardCopied nextPart(CopyShard request, SessionedMachine sessions, Open open) {
+        Part part = open.parts().remove();
+        ShardRow mark = sessions.shards().markOf(request.vshard());
+        // a piece from before a freeze or mark may lack writes, so no hand-over may rely on it
+        boolean isCurrent =
+                Objects.equals(part.row(), sessions.shards().row(request.vshard()))
+                        && (mark == null || mark.equals(part.mark()));
+        return copied(
+                request,
+                sessions,
+                Bytes.EMPTY,
+                List.of(part.content()),
+                part.isLast() && isCurrent);
+    }
+
+    private static ShardCopied copied(
+            CopyShard request,
+            SessionedMachine sessions,
+            Bytes piece,
+            List<Remembered> results,
+            boolean isLast) {
         return new ShardCopied(
                 request.group(),
-                vshard,
+                request.vshard(),
                 request.attempt(),
                 Status.COPIED,
-                sessions.shards().row(vshard),
-                piece.content(),
+                sessions.shards().row(request.vshard()),
+                piece,
                 results,
-                piece.isLast() && bytes < request.bytesMax());
+                isLast);
     }
 
     /// Adds results that were not copied yet.
@@ -70,7 +147,7 @@ final class ShardCopies {
             if (bytes >= request.bytesMax()) {
                 break;
             }
-            if (open.sent().add(result.name())) {
+            if (!LoadParts.isPart(result) && open.sent().add(result.name())) {
                 results.add(result);
                 bytes += result.name().length() + result.result().length();
             }

@@ -18,6 +18,7 @@ final class EntryFields {
                     to.number(1, e.group().value())
                             .members(2, e.members())
                             .members(3, e.listeners());
+            case MetadataEntry.DropUnusedSettings _ -> to;
             case MetadataEntry.SetClusterSetting e -> to.text(1, e.key()).text(2, e.value());
             case MetadataEntry.PinNodeIdentity e ->
                     to.number(1, e.node().value()).bytes(2, e.spkiSha256());
@@ -86,6 +87,7 @@ final class EntryFields {
                 var listeners = from.members(3);
                 yield new MetadataEntry.SetPlacement(group, members, listeners, from.unknown());
             }
+            case DROP_UNUSED_SETTINGS -> new MetadataEntry.DropUnusedSettings(from.unknown());
             case SET_CLUSTER_SETTING -> {
                 String key = from.text(1);
                 String value = from.text(2);

@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The kinds of entry with their numbers in stored bytes. Numbers are never changed or reused.
@@ -9,6 +10,7 @@ enum EntryKind {
     CLUSTER_VERSION_BUMP(3),
     SET_PLACEMENT(4),
     SET_CLUSTER_SETTING(5),
+    DROP_UNUSED_SETTINGS(150, ClusterVersion.V4),
     PIN_NODE_IDENTITY(6),
     REVOKE_IDENTITY(7),
     CATALOG_DDL_AUDITED(8),
@@ -104,6 +106,7 @@ enum EntryKind {
             case MetadataEntry.ClusterVersionBump _ -> CLUSTER_VERSION_BUMP;
             case MetadataEntry.SetPlacement _ -> SET_PLACEMENT;
             case MetadataEntry.SetClusterSetting _ -> SET_CLUSTER_SETTING;
+            case MetadataEntry.DropUnusedSettings _ -> DROP_UNUSED_SETTINGS;
             case MetadataEntry.PinNodeIdentity _ -> PIN_NODE_IDENTITY;
             case MetadataEntry.RevokeIdentity _ -> REVOKE_IDENTITY;
             case MetadataEntry.DenyNode _ -> DENY_NODE;

@@ -134,6 +134,7 @@ public final class MetadataCache {
                     JoinTokenTransition _,
                     NodeKeyChange _,
                     MetadataEntry.SetClusterSetting _,
+                    MetadataEntry.DropUnusedSettings _,
                     MetadataEntry.SetPlacement _ -> {}
         }
     }

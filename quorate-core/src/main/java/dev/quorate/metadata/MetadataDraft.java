@@ -136,6 +136,10 @@ final class MetadataDraft {
             case MetadataEntry.RevokeIdentity revoke -> IdentityRules.revoke(this, revoke);
             case MetadataEntry.DenyNode deny -> IdentityRules.deny(this, deny);
             case MetadataEntry.SetClusterSetting setting -> set(setting.key(), setting.value());
+            case MetadataEntry.DropUnusedSettings _ -> {
+                settings = Leftovers.dropSettings(this, settings);
+                yield APPLIED;
+            }
             case MetadataEntry.SetPlacement placement -> RoutingRules.place(this, placement);
             case MetadataEntry.SurrogateAlloc alloc -> allocate(alloc);
             case CatalogEntry.Once once -> once(once, depth);

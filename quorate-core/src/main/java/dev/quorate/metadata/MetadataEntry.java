@@ -22,6 +22,7 @@ public sealed interface MetadataEntry
                 MetadataEntry.PinNodeIdentity,
                 MetadataEntry.RevokeIdentity,
                 MetadataEntry.SetClusterSetting,
+                MetadataEntry.DropUnusedSettings,
                 MetadataEntry.SetPlacement,
                 MetadataEntry.SurrogateAlloc,
                 CaTrustChange,
@@ -213,6 +214,14 @@ public sealed interface MetadataEntry
                     silent.stream().distinct().sorted().toList(),
                     care,
                     UnknownFields.NONE);
+        }
+    }
+
+    /// Removes the settings that are empty, and the constraints of removed groups ([Leftovers]).
+    record DropUnusedSettings(UnknownFields unknown) implements MetadataEntry {
+        /// Creates an entry without unknown fields.
+        public DropUnusedSettings() {
+            this(UnknownFields.NONE);
         }
     }
 

@@ -61,6 +61,12 @@ public final class RegistryRules {
                 return new Rejected(EXPIRED, "the session of " + owner + " has ended");
             }
         }
+        if (put.content().length() > RegistryValue.BYTES_MAX) {
+            // earlier releases stop at such an entry, so no replica has another result
+            return new Rejected(
+                    MetadataOutcome.Code.INVALID,
+                    "a value has at most " + RegistryValue.BYTES_MAX + " bytes");
+        }
         long created = known == null ? draft.index : known.createdIndex();
         RegistryValue next =
                 new RegistryValue(put.key(), put.content(), owner, created, draft.index);

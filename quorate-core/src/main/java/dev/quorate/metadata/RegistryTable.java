@@ -41,6 +41,12 @@ public final class RegistryTable {
         return values.valuesFrom(first, value -> value.key().hasNameOf(first));
     }
 
+    /// The values of a kind, by name and member.
+    List<RegistryValue> valuesOf(String kind) {
+        return values.valuesFrom(
+                new RegistryKey(kind, "\0", ""), value -> value.key().kind().equals(kind));
+    }
+
     /// All values, by key.
     public List<RegistryValue> values() {
         return values.values();

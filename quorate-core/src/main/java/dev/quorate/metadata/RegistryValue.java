@@ -21,13 +21,20 @@ public record RegistryValue(
     private static final int OVERHEAD_BYTES = 128;
 
     public RegistryValue {
-        if (content.length() > BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "a value has at most %d bytes, not %d".formatted(BYTES_MAX, content.length()));
-        }
+        requireSize(content);
         if (createdIndex < 1 || changedIndex < createdIndex) {
             throw new IllegalArgumentException(
                     "created at " + createdIndex + ", changed at " + changedIndex);
+        }
+    }
+
+    /// Checks a content before it is proposed.
+    ///
+    /// @throws IllegalArgumentException if it is too large
+    public static void requireSize(Bytes content) {
+        if (content.length() > BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "a value has at most %d bytes, not %d".formatted(BYTES_MAX, content.length()));
         }
     }
 

@@ -154,27 +154,26 @@ final class ServiceShards {
         @Override
         public Piece next(int bytesMax) {
             BytesWriter out = new BytesWriter();
-            int bytes = 0;
+
             Iterator<ServiceKey> keys = waiting.iterator();
-            while (keys.hasNext() && bytes < bytesMax) {
+            while (keys.hasNext() && out.length() < bytesMax) {
                 ServiceKey next = keys.next();
                 keys.remove();
-                sent.add(next);
-                bytes += write(next, out);
+                write(next, out);
             }
             return new Piece(out.finish(), waiting.isEmpty());
         }
 
-        private int write(ServiceKey next, BytesWriter out) {
+        private void write(ServiceKey next, BytesWriter out) {
             HostedService service = services.get(next.service());
             boolean exists = service != null && service.keys().contains(next.key());
             out.text(next.service()).text(next.key()).u8(exists ? 1 : 0);
             if (service == null || !exists) {
-                return next.key().length();
+                sent.remove(next);
+            } else {
+                sent.add(next);
+                out.bytes(service.save(next.key()));
             }
-            Bytes state = service.save(next.key());
-            out.bytes(state);
-            return next.key().length() + state.length();
         }
 
         @Override

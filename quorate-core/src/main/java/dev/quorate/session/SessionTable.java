@@ -73,6 +73,16 @@ public final class SessionTable {
         return names;
     }
 
+    /// Removes a result that must exist, and returns it.
+    Bytes take(SessionKey key) {
+        Bytes result = result(key);
+        if (result == null) {
+            throw new IllegalStateException("the kept result " + key + " is missing");
+        }
+        rows.remove(Write.of(key));
+        return result;
+    }
+
     /// Number of results in the table.
     public int size() {
         return rows.size();
@@ -121,6 +131,8 @@ public final class SessionTable {
 
     private void put(SessionKey key, @Nullable Bytes result) {
         rows.put(Write.of(key), new Row(key, result));
-        byNotAfter.computeIfAbsent(key.notAfterMicros(), _ -> new ArrayList<>()).add(key);
+        if (key.notAfterMicros() != LoadParts.NEVER) {
+            byNotAfter.computeIfAbsent(key.notAfterMicros(), _ -> new ArrayList<>()).add(key);
+        }
     }
 }

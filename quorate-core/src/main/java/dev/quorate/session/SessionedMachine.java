@@ -207,7 +207,8 @@ public final class SessionedMachine {
                 switch (decision.work()) {
                     case NONE -> Bytes.EMPTY;
                     case LOAD -> {
-                        ShardChange.Load load = (ShardChange.Load) change;
+                        ShardChange.Load load =
+                                LoadParts.joined((ShardChange.Load) change, sessions, forget);
                         sessions.add(load.results());
                         yield sharded.loading(load.piece(), load.results());
                     }

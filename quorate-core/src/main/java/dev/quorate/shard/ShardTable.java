@@ -113,6 +113,11 @@ public final class ShardTable {
         return null;
     }
 
+    /// The mark of a vShard; null if it has none.
+    public @Nullable ShardRow markOf(VShardId vshard) {
+        return marks.get(vshard);
+    }
+
     /// Whether a vShard is marked as unchanged.
     public boolean hasMarks() {
         return !marks.isEmpty();

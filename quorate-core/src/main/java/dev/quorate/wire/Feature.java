@@ -27,7 +27,9 @@ public enum Feature {
     /// Accepts [PeerMessage.Support], [dev.quorate.raft.RaftMessage.Sleep] and its answer.
     SLEEP(9),
     /// Accepts [PeerMessage.SizeReport].
-    SIZES(10);
+    SIZES(10),
+    /// Accepts [PeerMessage.AnswerPart].
+    ANSWER_PARTS(11);
 
     private final long bit;
 

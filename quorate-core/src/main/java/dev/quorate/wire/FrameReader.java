@@ -39,6 +39,11 @@ final class FrameReader {
         return frame.getLong();
     }
 
+    int i32(String field) {
+        need(4, field);
+        return frame.getInt();
+    }
+
     /// A non-negative 64-bit number.
     long u63(String field) {
         long value = i64(field);

@@ -21,6 +21,7 @@ import dev.quorate.raft.RaftMessage.TimeoutNow;
 import dev.quorate.raft.RaftMessage.VoteReply;
 import dev.quorate.raft.RaftMessage.VoteRequest;
 import dev.quorate.wire.PeerMessage.Answer;
+import dev.quorate.wire.PeerMessage.AnswerPart;
 import dev.quorate.wire.PeerMessage.Cancel;
 import dev.quorate.wire.PeerMessage.ClockReply;
 import dev.quorate.wire.PeerMessage.ClockRequest;
@@ -119,7 +120,10 @@ public enum FrameType {
     /// [SleepAgreed].
     SLEEP_AGREED(33, LaneClass.URGENT, Resend.SAFE, 42, Feature.SLEEP),
     /// [SizeReport].
-    SIZE_REPORT(34, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.SIZES_BYTES_MAX, Feature.SIZES);
+    SIZE_REPORT(34, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.SIZES_BYTES_MAX, Feature.SIZES),
+    /// [AnswerPart].
+    ANSWER_PART(
+            35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX, Feature.ANSWER_PARTS);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -199,6 +203,7 @@ public enum FrameType {
             case Raft raft -> of(raft.message());
             case Forward forward -> of(forward.kind());
             case Answer _ -> ANSWER;
+            case AnswerPart _ -> ANSWER_PART;
             case Leads _ -> LEADS;
             case Cancel _ -> CANCEL;
             case Refusal _ -> REFUSAL;
@@ -256,6 +261,7 @@ public enum FrameType {
                     switch (message) {
                         case Raft raft -> bulkLane(raft.group().value(), lanes);
                         case Forward forward -> bulkLane(forward.group().value(), lanes);
+                        case AnswerPart part -> bulkLane(part.requestId(), lanes);
                         case Answer answer -> bulkLane(answer.requestId(), lanes);
                         case Leads _,
                                 Cancel _,

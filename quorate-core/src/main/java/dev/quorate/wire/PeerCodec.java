@@ -12,6 +12,7 @@ import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.wire.PeerMessage.Answer;
+import dev.quorate.wire.PeerMessage.AnswerPart;
 import dev.quorate.wire.PeerMessage.Cancel;
 import dev.quorate.wire.PeerMessage.ClockReply;
 import dev.quorate.wire.PeerMessage.ClockRequest;
@@ -67,6 +68,7 @@ public final class PeerCodec {
                                     + (forward.kind() == RequestKind.READ ? LEVEL_BYTES : 0)
                                     + forward.payload().length();
                     case Answer answer -> OutcomeCodec.encodedBytes(answer.outcome());
+                    case AnswerPart part -> 12 + OutcomeCodec.encodedBytes(part.part());
                     case Leads leads -> 4 + 16 * leads.claims().size();
                     case Cancel _ -> 0;
                     case Refusal refusal -> 1 + OutcomeCodec.encodedBytes(refusal.why());
@@ -81,6 +83,11 @@ public final class PeerCodec {
                     case Support support -> 8 + SupportCodec.encodedBytes(support.message());
                 };
         return PREFIX_BYTES + HEADER_BYTES + 8 * Integer.bitCount(flags(message)) + body;
+    }
+
+    /// Whether a message is within the maximum size of its frame type.
+    public static boolean fits(PeerMessage message) {
+        return encodedBytes(message) - PREFIX_BYTES <= FrameType.of(message).bytesMax();
     }
 
     /// Appends one frame, length prefix first. Leaves `target` little-endian.
@@ -115,6 +122,11 @@ public final class PeerCodec {
             case Answer answer -> {
                 target.putLong(answer.requestId());
                 OutcomeCodec.encode(answer.outcome(), target);
+            }
+            case AnswerPart part -> {
+                target.putLong(part.requestId()).putInt(part.totalBytes());
+                target.putInt(part.checksum()).putInt(part.offset());
+                OutcomeCodec.encode(part.part(), target);
             }
             case Leads(List<Leads.Claim> claims) -> {
                 target.putInt(claims.size());
@@ -164,7 +176,7 @@ public final class PeerCodec {
     private static int flags(PeerMessage message) {
         return switch (message) {
             case Forward _ -> REQUEST_ID | DEADLINE;
-            case Answer _, Cancel _ -> REQUEST_ID;
+            case Answer _, AnswerPart _, Cancel _ -> REQUEST_ID;
             case Raft _,
                     Leads _,
                     Refusal _,
@@ -220,7 +232,10 @@ public final class PeerCodec {
             int number = in.u8("type");
             Header header = header(in);
             FrameType type = FrameType.ofNumber(number);
-            if (type == FrameType.ANSWER || type == FrameType.REFUSAL || type == FrameType.CANCEL) {
+            if (type == FrameType.ANSWER
+                    || type == FrameType.ANSWER_PART
+                    || type == FrameType.REFUSAL
+                    || type == FrameType.CANCEL) {
                 return null;
             }
             Outcome.Rejected rejected =
@@ -254,7 +269,7 @@ public final class PeerCodec {
     private static int expected(FrameType type) {
         return switch (type) {
             case FORWARD_WRITE, FORWARD_READ, FORWARD_SESSION_WRITE -> REQUEST_ID | DEADLINE;
-            case ANSWER, CANCEL -> REQUEST_ID;
+            case ANSWER, ANSWER_PART, CANCEL -> REQUEST_ID;
             default -> 0;
         };
     }
@@ -265,6 +280,7 @@ public final class PeerCodec {
             case FORWARD_READ -> forward(RequestKind.READ, header, in);
             case FORWARD_SESSION_WRITE -> forward(RequestKind.SESSION_WRITE, header, in);
             case ANSWER -> new Answer(header.requestId, OutcomeCodec.decode(in));
+            case ANSWER_PART -> answerPart(header, in);
             case LEADS -> leads(in);
             case CANCEL -> new Cancel(header.requestId);
             case REFUSAL -> refused(in);
@@ -304,6 +320,18 @@ public final class PeerCodec {
                             new ReplicaId(in.positive("receiving replica")),
                             raftMessage(type, in));
         };
+    }
+
+    private static AnswerPart answerPart(Header header, FrameReader in) {
+        int totalBytes = in.i32("size of the result");
+        int checksum = in.i32("checksum");
+        int offset = in.i32("offset");
+        if (OutcomeCodec.decode(in) instanceof Outcome.Applied part
+                && offset >= 0
+                && (long) offset + part.result().length() <= totalBytes) {
+            return new AnswerPart(header.requestId, totalBytes, checksum, offset, part);
+        }
+        throw new MalformedFrame("a part that is not within a result");
     }
 
     private static Refusal refused(FrameReader in) {
@@ -414,6 +442,7 @@ public final class PeerCodec {
                     FORWARD_READ,
                     FORWARD_SESSION_WRITE,
                     ANSWER,
+                    ANSWER_PART,
                     LEADS,
                     CANCEL,
                     REFUSAL,

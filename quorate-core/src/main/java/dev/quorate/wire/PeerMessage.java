@@ -52,6 +52,16 @@ public sealed interface PeerMessage {
     /// Answers a [Forward].
     record Answer(long requestId, Outcome outcome) implements PeerMessage {}
 
+    /// A part of an [Answer] whose result does not fit a frame; see [AnswerParts].
+    ///
+    /// @param totalBytes size of the whole result
+    /// @param checksum CRC-32C of the whole result
+    /// @param offset of this part in the result
+    /// @param part the outcome, with this part as its result
+    record AnswerPart(
+            long requestId, int totalBytes, int checksum, int offset, Outcome.Applied part)
+            implements PeerMessage {}
+
     /// The groups that the sender leads and of which the receiver has no replica: replicas learn
     /// their leader from Raft messages.
     record Leads(List<Claim> claims) implements PeerMessage {

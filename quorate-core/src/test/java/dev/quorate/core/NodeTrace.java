@@ -55,6 +55,7 @@ final class NodeTrace {
                     PeerMessage.ClockReply _,
                     PeerMessage.LoadReport _,
                     PeerMessage.SizeReport _,
+                    PeerMessage.AnswerPart _,
                     PeerMessage.Support _,
                     PeerMessage.Invitation _ ->
                     Optional.empty();

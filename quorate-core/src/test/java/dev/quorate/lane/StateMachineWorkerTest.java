@@ -192,6 +192,19 @@ class StateMachineWorkerTest {
                         failed -> assertThat(failed.cause()).contains("null", "entry 1"));
     }
 
+    @Test
+    void anErrorInAQueryFailsOnlyThatQuery() {
+        machine.overflows = true;
+        process(1, new Open(G1), apply(1), query(7, SECOND), apply(2));
+
+        assertThat(machine.index).isEqualTo(2);
+        assertThat(posted)
+                .filteredOn(NodeInput.QueryFailed.class::isInstance)
+                .singleElement()
+                .asString()
+                .contains("QUERY_FAILED", "StackOverflowError");
+    }
+
     private static Query query(long id, long deadlineNanos) {
         return new Query(
                 id, G1, Bytes.utf8("q"), 1, 1, Long.MAX_VALUE, deadlineNanos, RoutingTable.EMPTY);
@@ -215,6 +228,7 @@ class StateMachineWorkerTest {
     /// Fails while its disk is full, and if commands arrive out of order.
     private static final class Machine implements StateMachine {
         private boolean full;
+        private boolean overflows;
         private boolean destroyed;
         private boolean returnsNull;
         private final List<String> calls = new ArrayList<>();
@@ -246,6 +260,9 @@ class StateMachineWorkerTest {
 
         @Override
         public Bytes query(Bytes query, QueryContext context) {
+            if (overflows) {
+                throw new StackOverflowError();
+            }
             if (index < answersFrom) {
                 throw new NotYet();
             }

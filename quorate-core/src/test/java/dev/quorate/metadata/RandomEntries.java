@@ -46,6 +46,7 @@ final class RandomEntries {
             case CLUSTER_VERSION_BUMP ->
                     new MetadataEntry.ClusterVersionBump(view.version(), view.version() + 1);
             case SET_PLACEMENT -> placement(view);
+            case DROP_UNUSED_SETTINGS -> new MetadataEntry.DropUnusedSettings();
             case SET_CLUSTER_SETTING ->
                     new MetadataEntry.SetClusterSetting("k" + number(3), "v" + number(9));
             case PIN_NODE_IDENTITY -> new MetadataEntry.PinNodeIdentity(anyNode(), key());

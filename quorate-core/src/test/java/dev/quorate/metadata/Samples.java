@@ -121,6 +121,7 @@ final class Samples {
         kinds.put(
                 "set-placement",
                 new MetadataEntry.SetPlacement(g(2), List.of(m(1, 10), m(2, 11), m(3, 12))));
+        kinds.put("drop-unused-settings", new MetadataEntry.DropUnusedSettings());
         kinds.put("set-cluster-setting", new MetadataEntry.SetClusterSetting("color", "blau"));
         kinds.put("pin-node-identity", new MetadataEntry.PinNodeIdentity(n(7), pin(9)));
         kinds.put("join", new TopologyChange.Join(info));

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A service with a number per key. Queries ask for a number of at least `query`, and wait for it.
-final class Counters implements MovableState<Long, Long, Long, Map<String, Long>> {
+public final class Counters implements MovableState<Long, Long, Long, Map<String, Long>> {
     static final Codec<Long> NUMBER =
             new Codec<>() {
                 @Override
@@ -45,7 +45,8 @@ final class Counters implements MovableState<Long, Long, Long, Map<String, Long>
 
     private final Map<String, Long> counts = new TreeMap<>();
 
-    static Service<Long, Long, Long> named(String name) {
+    /// The service under a name.
+    public static Service<Long, Long, Long> named(String name) {
         return Service.of(name, Counters::new, new Service.Codecs<>(NUMBER, NUMBER, NUMBER, TABLE));
     }
 

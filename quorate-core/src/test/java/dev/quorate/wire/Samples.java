@@ -94,6 +94,19 @@ final class Samples {
         all.put(
                 "size-report",
                 new PeerMessage.SizeReport(List.of(new NodeLoad.Stored(new VShardId(7), 4_096))));
+        all.put(
+                "answer-part",
+                new PeerMessage.AnswerPart(
+                        7,
+                        9,
+                        0x1234,
+                        5,
+                        new Outcome.Applied(
+                                new GroupId(2),
+                                new LogPosition(3, 4),
+                                6,
+                                Outcome.Served.WRITTEN,
+                                Bytes.utf8("part"))));
         all.put("peer-address", new PeerMessage.PeerAddress(new NodeId(3), 7, "127.0.0.1:7000"));
         all.put("gossip", new PeerMessage.Gossip(Bytes.utf8("a datagram")));
         all.put("clock-request", new PeerMessage.ClockRequest(12_345));

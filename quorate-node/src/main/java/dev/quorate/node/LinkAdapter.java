@@ -6,12 +6,14 @@ import dev.quorate.node.liveness.LivenessLane;
 import dev.quorate.transport.Links;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.AnswerParts;
 import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.MalformedFrame;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,10 +31,13 @@ final class LinkAdapter implements Links.Listener {
     // at most 256 per peer
     private final Set<RefusedType> refused = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> linked = ConcurrentHashMap.newKeySet();
+    private final Map<PeerLane, AnswerParts> parts = new ConcurrentHashMap<>();
     private volatile @Nullable Links links;
     private volatile @Nullable LivenessLane liveness;
     private volatile @Nullable PeerBook peers;
     private volatile PeerMessage.@Nullable OwnAddress here;
+
+    private record PeerLane(NodeId peer, int lane) {}
 
     private record RefusedType(NodeId peer, int type) {}
 
@@ -107,6 +112,7 @@ final class LinkAdapter implements Links.Listener {
     @Override
     public void linkDown(NodeId peer, String cause) {
         linked.remove(peer);
+        parts.keySet().removeIf(lane -> lane.peer().equals(peer));
         log.linkDown(peer, cause);
         mailbox.post(new NodeInput.LinkChanged(peer, false));
         LivenessLane lane = liveness;
@@ -129,6 +135,8 @@ final class LinkAdapter implements Links.Listener {
                 addressReceived(from, new PeerMessage.PeerAddress(from, bootEpoch, address));
             } else if (message instanceof PeerMessage.PeerAddress place) {
                 addressReceived(from, place);
+            } else if (message instanceof PeerMessage.AnswerPart part) {
+                partReceived(from, part);
             } else if (!mailbox.offer(new NodeInput.Received(from, message), bytes)) {
                 dropped.getAndIncrement();
                 overflowed(from, message);
@@ -148,6 +156,14 @@ final class LinkAdapter implements Links.Listener {
         } else if (message instanceof PeerMessage.Answer) {
             // at most one for each of our requests, so the unbounded box for completions takes it
             mailbox.post(new NodeInput.Received(from, message));
+        }
+    }
+
+    private void partReceived(NodeId from, PeerMessage.AnswerPart part) {
+        PeerLane lane = new PeerLane(from, FrameType.lane(part, Links.LANES));
+        PeerMessage.Answer whole = parts.computeIfAbsent(lane, _ -> new AnswerParts()).add(part);
+        if (whole != null) {
+            mailbox.post(new NodeInput.Received(from, whole));
         }
     }
 

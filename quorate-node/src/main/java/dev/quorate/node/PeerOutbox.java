@@ -1,9 +1,10 @@
 package dev.quorate.node;
 
-import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeEffect.Send;
+import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.NotSent;
 import dev.quorate.transport.Links;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
@@ -13,17 +14,27 @@ import dev.quorate.wire.PeerMessage.Answer;
 import dev.quorate.wire.PeerMessage.Forward;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Collects one turn's messages and sends them as one buffer per peer and lane, so that the
 /// messages of many groups share a packet.
 final class PeerOutbox {
     private static final int BUFFER_BYTES_MAX = 1 << 20;
     private static final int PREFIX_BYTES = 4;
+    private static final Logger LOG = LoggerFactory.getLogger(PeerOutbox.class);
+
+    /// Larger replies are paced by the backlog.
+    private static final int ANSWER_BYTES_MAX = 64 << 10;
 
     private final Links links;
+    private final AnswerBacklog backlog;
+    private final Set<FrameType> oversized = EnumSet.noneOf(FrameType.class);
     private final Map<NodeId, List<Slot>> peers = new TreeMap<>();
     private long sent;
     private long dropped;
@@ -37,17 +48,30 @@ final class PeerOutbox {
 
     PeerOutbox(Links links) {
         this.links = links;
+        backlog = new AnswerBacklog(links, Runtime.getRuntime().maxMemory() / 4);
     }
 
     /// Adds a message to this turn's buffers.
     void add(Send send) {
-        PeerMessage message = sendable(send.message());
+        PeerMessage message = send.message();
         FrameType type = FrameType.of(message);
         if (type.gate() != null && !supports(send.to(), type)) {
             dropped++;
             return;
         }
         int bytes = PeerCodec.encodedBytes(message);
+        if (bytes > ANSWER_BYTES_MAX && message instanceof Answer answer) {
+            backlog.add(send.to(), answer);
+            return;
+        }
+        if (bytes - PREFIX_BYTES > type.bytesMax()) {
+            // a bug of the sender, which must not stop the other groups of this node
+            if (oversized.add(type)) {
+                LOG.error("Dropped {} for {}: {} bytes exceed its frame", type, send.to(), bytes);
+            }
+            dropped++;
+            return;
+        }
         int lane = FrameType.lane(message, Links.LANES);
         List<Slot> slots = peers.computeIfAbsent(send.to(), _ -> newSlots());
         Slot slot = slots.get(lane);
@@ -67,17 +91,36 @@ final class PeerOutbox {
                 }
             }
         });
+        backlog.flush();
+    }
+
+    /// Whether replies wait for room on a link: [#flush] must be called again soon.
+    boolean hasBacklog() {
+        return !backlog.isEmpty();
+    }
+
+    /// Refuses a forwarded request while too many replies to its node wait.
+    ///
+    /// @return whether the input was such a request
+    boolean refuses(NodeInput input) {
+        if (input instanceof NodeInput.Received(NodeId from, Forward forward)
+                && !forward.group().equals(GroupId.METADATA)
+                && backlog.isCongested(from)) {
+            add(new Send(from, forward.overloaded()));
+            return true;
+        }
+        return false;
     }
 
     /// Number of messages handed to the links.
     long sent() {
-        return sent;
+        return sent + backlog.sent();
     }
 
     /// Number of messages that the links did not accept: no link, a full queue, or a peer that does
     /// not support the type.
     long dropped() {
-        return dropped;
+        return dropped + backlog.dropped();
     }
 
     private void send(NodeId peer, int lane, Slot slot) {
@@ -88,9 +131,14 @@ final class PeerOutbox {
         if (links.send(peer, lane, frames.flip())) {
             sent += slot.messages.size();
         } else {
-            dropped += slot.messages.size();
+
             boolean isLinked = links.features(peer) != null;
             for (PeerMessage message : slot.messages) {
+                if (message instanceof Answer answer) {
+                    backlog.add(peer, answer);
+                    continue;
+                }
+                dropped++;
                 if (message instanceof Forward forward) {
                     notSent.add(new NotSent(peer, forward.requestId(), isLinked));
                 }
@@ -118,23 +166,6 @@ final class PeerOutbox {
     private boolean supports(NodeId peer, FrameType type) {
         FeatureSet theirs = links.features(peer);
         return theirs != null && theirs.allows(type);
-    }
-
-    /// Replaces an answer that exceeds the frame size by an error: if it were dropped, the peer's
-    /// client would wait until its deadline.
-    private static PeerMessage sendable(PeerMessage message) {
-        int bytes = PeerCodec.encodedBytes(message) - PREFIX_BYTES;
-        if (bytes > PeerCodec.FRAME_BYTES_MAX && message instanceof Answer(long requestId, _)) {
-            return new Answer(
-                    requestId,
-                    new Outcome.Unknown(
-                            "the result of "
-                                    + bytes
-                                    + " bytes exceeds the maximum frame size of "
-                                    + PeerCodec.FRAME_BYTES_MAX
-                                    + "; send the request to the group's leader directly"));
-        }
-        return message;
     }
 
     private static List<Slot> newSlots() {

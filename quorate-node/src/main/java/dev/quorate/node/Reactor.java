@@ -181,7 +181,8 @@ final class Reactor implements RequestQueue {
 
     /// @return longest time until the next turn, see [TurnThread]
     private long turnOrEnd() {
-        if (stopping && (pending.isEmpty() || System.nanoTime() - stopAtNanos >= 0)) {
+        boolean isIdle = pending.isEmpty() && !parts.outbox().hasBacklog();
+        if (stopping && (isIdle || System.nanoTime() - stopAtNanos >= 0)) {
             abandon("the node has stopped");
             return TurnThread.END;
         }
@@ -248,7 +249,9 @@ final class Reactor implements RequestQueue {
             if (input == null) {
                 break;
             }
-            timed.step(input);
+            if (!parts.outbox().refuses(input)) {
+                timed.step(input);
+            }
         }
         return taken;
     }
@@ -365,7 +368,7 @@ final class Reactor implements RequestQueue {
         if (nanos <= 0 && onlyDeadline) {
             nanos = LATE_NANOS;
         }
-        if (stopping) {
+        if (stopping || parts.outbox().hasBacklog()) {
             nanos = Math.min(nanos, LATE_NANOS);
         }
         return Math.max(nanos, 0);

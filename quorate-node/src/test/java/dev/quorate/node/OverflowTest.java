@@ -12,7 +12,9 @@ import dev.quorate.core.NodeInput.NotSent;
 import dev.quorate.core.NodeInput.Received;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.AnswerParts;
 import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
@@ -20,6 +22,8 @@ import dev.quorate.wire.PeerMessage.Answer;
 import dev.quorate.wire.PeerMessage.Forward;
 import dev.quorate.wire.PeerMessage.RequestKind;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// Requests between nodes when there is no room for them, on the way or at the end: whoever asked
@@ -84,6 +88,70 @@ class OverflowTest {
         assertThat(outbox.hasNotSent()).isTrue();
         assertThat(outbox.takeNotSent()).containsExactly(new NotSent(N2, 7, true));
         assertThat(outbox.takeNotSent()).isEmpty();
+    }
+
+    @Test
+    void resultsOfAnySizeWaitForRoomAndArriveWhole() {
+        PeerOutbox outbox = new PeerOutbox(links);
+        List<Answer> answers = List.of(answer(1, 20_000_001), answer(4, 4 << 20), answer(2, 10));
+        links.full = true;
+        answers.forEach(answer -> outbox.add(new Send(N2, answer)));
+        outbox.flush();
+
+        links.full = false;
+        while (outbox.hasBacklog()) {
+            outbox.flush();
+        }
+        links.said.forEach(message -> adapter.received(N2, frame(message)));
+
+        assertThat(mailbox.pollCompletion()).isEqualTo(new Received(N2, answers.get(0)));
+        assertThat(mailbox.pollCompletion()).isEqualTo(new Received(N2, answers.get(1)));
+        assertThat(mailbox.pollPeer()).isEqualTo(new Received(N2, answers.get(2)));
+    }
+
+    @Test
+    void unsentResultsTakeLimitedMemory() {
+        AnswerBacklog backlog = new AnswerBacklog(links, 1_000);
+        backlog.add(N2, answer(1, 2_000));
+        backlog.add(N2, answer(2, 2_000));
+        assertThat(backlog.isCongested(N2)).isTrue();
+
+        backlog.flush();
+
+        assertThat(backlog.isCongested(N2)).isFalse();
+        assertThat(links.said.getFirst()).isEqualTo(answer(1, 2_000));
+        assertThat(((Answer) links.said.getLast()).outcome()).isInstanceOf(Outcome.Unknown.class);
+    }
+
+    @Test
+    void partsOfDifferentResultsAreNeverJoined() {
+        var first = AnswerParts.split(1, (Outcome.Applied) answer(1, 2 << 20).outcome());
+        var second = AnswerParts.split(1, (Outcome.Applied) answer(2, 2 << 20).outcome());
+        second.next();
+
+        adapter.received(N2, frame(first.next()));
+        adapter.received(N2, frame(second.next()));
+
+        assertThat(mailbox.isEmpty()).isTrue();
+    }
+
+    @Test
+    void anOversizedMessageIsDroppedAndOthersAreSent() {
+        PeerOutbox outbox = new PeerOutbox(links);
+        outbox.add(new Send(N2, new PeerMessage.Gossip(Bytes.wrap(new byte[100_000]))));
+        outbox.add(new Send(N2, forward(7)));
+        outbox.flush();
+
+        assertThat(links.said).containsExactly(forward(7));
+    }
+
+    private static Answer answer(long id, int bytes) {
+        byte[] result = new byte[bytes];
+        new Random(id).nextBytes(result);
+        return new Answer(
+                id,
+                new Outcome.Applied(
+                        G1, new LogPosition(1, 2), 3, Outcome.Served.WRITTEN, Bytes.wrap(result)));
     }
 
     private static Forward forward(long id) {

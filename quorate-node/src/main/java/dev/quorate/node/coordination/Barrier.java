@@ -13,7 +13,7 @@ import java.util.List;
 /// One passage through a barrier. Each client creates a member; once there are enough, one of them
 /// adds their names to the value without a member, and those named there pass. A name stays there
 /// until its client has passed and removed its member, because the next ones may pass before it
-/// looks.
+/// looks. The leader of group 0 removes the value when no member is left.
 final class Barrier {
     private static final String SEPARATOR = " ";
 
@@ -41,7 +41,9 @@ final class Barrier {
                 return true;
             }
             if (waiting(metadata.view()).size() >= parties) {
-                open();
+                if (!open() && System.nanoTime() - untilNanos >= 0) {
+                    return passing(metadata.view()).contains(mine.member());
+                }
             } else if (!metadata.await(
                     _ ->
                             place.lost().isDone()
@@ -54,27 +56,27 @@ final class Barrier {
         return false;
     }
 
-    private void open() throws InterruptedException {
+    /// @return false if group 0 has rejected it
+    private boolean open() throws InterruptedException {
         MetadataView view = metadata.view();
         List<String> waiting = waiting(view);
         if (waiting.size() < parties) {
-            return;
+            return true;
         }
         RegistryValue there = view.registry().value(opening);
         long expected = there == null ? RegistryChange.ABSENT : there.changedIndex();
         List<String> members = new ArrayList<>(passing(view));
         members.retainAll(members(view));
         members.addAll(waiting.subList(0, parties));
+        Bytes names = Bytes.utf8(String.join(SEPARATOR, members));
+        RegistryValue.requireSize(names);
         try {
-            metadata.commit(
-                    new RegistryChange.Put(
-                            opening,
-                            Bytes.utf8(String.join(SEPARATOR, members)),
-                            /* owner= */ null,
-                            expected));
+            metadata.commit(new RegistryChange.Put(opening, names, /* owner= */ null, expected));
+            return true;
         } catch (RejectedException _) {
             // another client was faster, and this node may not have seen that yet
             metadata.awaitNewer(view.index());
+            return false;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
@@ -26,7 +27,7 @@ import java.util.Optional;
 public final class Coordination implements AutoCloseable {
     static final String LOCK = "lock";
     static final String ELECTION = "election";
-    static final String BARRIER = "barrier";
+    static final String BARRIER = Leftovers.BARRIER;
     static final String SERVICE = "service";
 
     private static final Comparator<RegistryValue> BY_CREATION =

@@ -70,7 +70,16 @@ public final class Leases implements AutoCloseable {
     /// @return false if the limit has passed; leases are granted again then
     public boolean drain(DescriptorId descriptor, long upToVersion, Duration limit)
             throws InterruptedException {
-        long untilNanos = System.nanoTime() + limit.toNanos();
+        try {
+            return drainUntil(descriptor, upToVersion, System.nanoTime() + limit.toNanos());
+        } catch (InterruptedException abandoned) {
+            metadata.tryCommit(new DrainEnd(descriptor));
+            throw abandoned;
+        }
+    }
+
+    private boolean drainUntil(DescriptorId descriptor, long upToVersion, long untilNanos)
+            throws InterruptedException {
         while (true) {
             // each entry also advances log time, by which leases of lost nodes expire
             long _ =

@@ -49,6 +49,7 @@ final class OwnSession implements AutoCloseable {
     /// @throws RejectedException if group 0 refuses it
     /// @throws UnknownException if group 0 does not answer in time
     OwnedValue own(RegistryKey key, Bytes content) {
+        RegistryValue.requireSize(content);
         synchronized (renewal) {
             if (!isValid()) {
                 renew();

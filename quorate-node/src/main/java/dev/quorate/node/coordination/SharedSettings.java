@@ -2,6 +2,7 @@ package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.metadata.CatalogEntry;
+import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.SetClusterSetting;
@@ -14,6 +15,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.RequestId;
 import java.security.SecureRandom;
 import java.util.List;
@@ -25,8 +27,6 @@ import java.util.function.BiConsumer;
 ///
 /// Names that begin with `cluster.` belong to Quorate, which checks their values.
 public final class SharedSettings {
-    /// Kind of the values in the registry that are replaced together with a setting.
-    private static final String KIND = "setting";
 
     private final MetadataClient metadata;
     private final SecureRandom random = new SecureRandom();
@@ -51,11 +51,21 @@ public final class SharedSettings {
     /// Changes a setting. Blocks until this node has the new value.
     ///
     /// @param name at most 128 characters
-    /// @param value at most 4,096 characters
+    /// @param value at most 4,096 characters; empty deletes the setting, which [#all] may still
+    ///   list
     /// @throws RejectedException if the value is not allowed, or there are too many settings
     /// @throws UnknownException if group 0 does not answer in time
     public void set(String name, String value) {
+        makeRoom(name);
         long _ = metadata.commit(new SetClusterSetting(name, value));
+    }
+
+    /// Frees the quota of deleted settings before a new one needs it.
+    private void makeRoom(String name) {
+        MetadataView view = metadata.view();
+        if (!view.settings().containsKey(name) && Leftovers.areSettingsDue(view)) {
+            long _ = metadata.commit(new MetadataEntry.DropUnusedSettings());
+        }
     }
 
     /// Changes a setting if it still has a certain value. Blocks until this node has the new value.
@@ -68,12 +78,23 @@ public final class SharedSettings {
     /// @throws RejectedException as for [#set]
     /// @throws UnknownException if group 0 does not answer in time
     public boolean replace(String name, String before, String after) {
+        makeRoom(name);
         MetadataView view = metadata.view();
         if (!view.settings().getOrDefault(name, "").equals(before)) {
             return false;
         }
-        RegistryKey key = new RegistryKey(KIND, name, "");
+        RegistryKey key = new RegistryKey(Leftovers.SETTING, name, "");
         long seen = versionOf(key, view);
+        if (seen == RegistryChange.ABSENT
+                && !before.isEmpty()
+                && view.version() >= ClusterVersion.V4) {
+            // "absent" would also match after the setting was deleted and dropped meanwhile
+            long _ =
+                    metadata.commit(
+                            new RegistryChange.Put(
+                                    key, Bytes.EMPTY, /* owner= */ null, RegistryChange.ANY));
+            return replace(name, before, after);
+        }
         // the entry of the setting has no condition, but that of the registry has one
         MetadataEntry change =
                 new MetadataEntry.Batch(

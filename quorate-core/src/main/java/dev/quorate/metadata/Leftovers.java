@@ -1,0 +1,82 @@
+package dev.quorate.metadata;
+
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Finds what remains in group 0 of barriers that were passed and of settings that were deleted.
+/// The leader of group 0 proposes its removal, so it does not matter which node or release left it.
+public final class Leftovers {
+    /// Kind of the registry values of barriers. The one without a member names those that may pass.
+    public static final String BARRIER = "barrier";
+
+    /// Kind of the registry values that serve as the versions of settings.
+    public static final String SETTING = "setting";
+
+    private static final int REMOVALS_MAX = 2_048;
+    private static final int BATCH_MAX = 128;
+
+    private Leftovers() {}
+
+    /// The entries that free space. A pure function of the view: they may be proposed repeatedly.
+    public static List<MetadataEntry> removals(MetadataView view) {
+        RegistryTable registry = view.registry();
+        List<MetadataEntry> passed = new ArrayList<>();
+        for (RegistryValue value : registry.valuesOf(BARRIER)) {
+            if (passed.size() < REMOVALS_MAX
+                    && value.key().member().isEmpty()
+                    && registry.valuesOf(BARRIER, value.key().name()).size() == 1) {
+                // rejected if the barrier opens again meanwhile
+                passed.add(new RegistryChange.Remove(value.key(), value.changedIndex()));
+            }
+        }
+        List<MetadataEntry> entries = new ArrayList<>();
+        for (int from = 0; from < passed.size(); from += BATCH_MAX) {
+            entries.add(
+                    new MetadataEntry.Batch(
+                            passed.subList(from, Math.min(passed.size(), from + BATCH_MAX))));
+        }
+        if (areSettingsDue(view)) {
+            entries.add(new MetadataEntry.DropUnusedSettings());
+        }
+        return entries;
+    }
+
+    /// Whether [MetadataEntry.DropUnusedSettings] should be proposed: half of the quota is taken,
+    /// and some of it can be freed.
+    public static boolean areSettingsDue(MetadataView view) {
+        return view.version() >= ClusterVersion.V4
+                && view.settings().size() >= ClusterSettings.COUNT_MAX / 2
+                && view.settings().entrySet().stream()
+                        .anyMatch(setting -> isUnused(setting, view.routing()));
+    }
+
+    /// The settings without the unused ones; removes the versions of those from the draft.
+    static SortedMap<String, String> dropSettings(
+            MetadataDraft draft, SortedMap<String, String> settings) {
+        SortedMap<String, String> used = new TreeMap<>(settings);
+        used.entrySet().removeIf(setting -> isUnused(setting, draft.routing));
+        for (RegistryValue version : draft.registry.valuesOf(SETTING)) {
+            if (!used.containsKey(version.key().name())) {
+                draft.registry = draft.registry.without(version.key());
+            }
+        }
+        return used;
+    }
+
+    private static boolean isUnused(Map.Entry<String, String> setting, RoutingTable routing) {
+        String prefix = ClusterSettings.CONSTRAINTS + ".";
+        if (setting.getValue().isEmpty()) {
+            return true;
+        }
+        if (!setting.getKey().startsWith(prefix)) {
+            return false;
+        }
+        String group = setting.getKey().substring(prefix.length());
+        return group.matches("[0-9]{1,9}") && routing.isRemoved(new GroupId(Long.parseLong(group)));
+    }
+}

@@ -374,7 +374,7 @@ public final class NodeCore {
     }
 
     private void accept(@Nullable NodeId origin, long id, Content content) {
-        Outcome refusal = check.refusal(content, view().version());
+        Outcome refusal = check.refusal(content, view().version(), origin != null);
         if (refusal != null) {
             turn.emit(
                     origin == null

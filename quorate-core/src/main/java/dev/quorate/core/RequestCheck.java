@@ -30,7 +30,8 @@ final class RequestCheck {
     /// The refusal of a request; null if it is valid.
     ///
     /// @param clusterVersion the cluster version, as far as this node has applied it
-    @Nullable Rejected refusal(Content content, int clusterVersion) {
+    /// @param isForwarded whether another node has accepted the request
+    @Nullable Rejected refusal(Content content, int clusterVersion, boolean isForwarded) {
         String problem = problem(content.group(), content.kind(), content.payload());
         if (problem != null) {
             return new Rejected(Code.INVALID, Retry.NEVER, /* leader= */ null, problem);
@@ -46,7 +47,12 @@ final class RequestCheck {
                     /* leader= */ null,
                     "the version of the command cannot be determined: " + failure);
         }
-        if (needed <= Math.max(1, clusterVersion)) {
+        // the version only rises, and the other node may have seen that earlier than this one
+        boolean isChecked =
+                isForwarded
+                        && !content.group().equals(GroupId.METADATA)
+                        && needed != StateMachineFactory.UNKNOWN_VERSION;
+        if (isChecked || needed <= Math.max(1, clusterVersion)) {
             return null;
         }
         return new Rejected(

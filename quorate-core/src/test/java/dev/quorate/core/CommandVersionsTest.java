@@ -93,6 +93,19 @@ class CommandVersionsTest {
         assertThat(cluster.applied(leader, G1)).isEmpty();
     }
 
+    @Test
+    void aLeaderThatSeesTheNewVersionLateAcceptsForwardedCommands() {
+        NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
+        NodeId other =
+                cluster.nodes().stream().filter(n -> !n.equals(leader)).findFirst().orElseThrow();
+        cluster.core(leader).commandVersions(CommandVersionsTest::newBuild);
+
+        assertThat(cluster.write(leader, G1, "new a", Reach.FORWARD))
+                .isInstanceOf(Outcome.Rejected.class);
+        assertThat(cluster.write(other, G1, "new a", Reach.FORWARD))
+                .isInstanceOf(Outcome.Applied.class);
+    }
+
     private void upgraded(NodeId node) {
         NodeInfo known = cluster.core(node).view().topology().node(node);
         assertThat(

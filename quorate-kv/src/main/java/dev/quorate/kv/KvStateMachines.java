@@ -2,10 +2,10 @@ package dev.quorate.kv;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.storage.Disk;
 import dev.quorate.storage.FileDisk;
@@ -66,7 +66,7 @@ public final class KvStateMachines implements StateMachineFactory, AutoCloseable
 
     @Override
     public int versionOf(Bytes command) {
-        return WriteCodec.versionOf(command);
+        return DataRequests.versionOf(command);
     }
 
     @Override

@@ -6,8 +6,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
 import java.util.List;
 
-/// A command as the client has sent it, which the group parses itself. Later versions that add
-/// commands need a new kind of write for them.
+/// A command as the client has sent it, which the group parses itself.
 ///
 /// @param slot of all its keys
 /// @param words its name, in lower case, and its arguments

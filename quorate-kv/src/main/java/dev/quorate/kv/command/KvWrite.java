@@ -87,7 +87,8 @@ public sealed interface KvWrite {
     /// HINCRBY.
     record HashIncrement(Bytes key, Bytes name, long delta) implements KvWrite {}
 
-    /// EVAL. A change of the interpreter, or of the commands in scripts, needs a new kind of write.
+    /// EVAL. A change of the interpreter, or of the commands in scripts, needs a new cluster
+    /// version.
     record RunScript(ScriptCall call) implements KvWrite {}
 
     /// A command that the group parses itself.

@@ -25,6 +25,11 @@ public record ScriptCall(
         arguments = List.copyOf(arguments);
     }
 
+    /// The same call with other permissions.
+    public ScriptCall with(Bytes otherPermissions) {
+        return new ScriptCall(slot, script, keys, arguments, valueBytesMax, otherPermissions);
+    }
+
     /// Whether the permissions have selectors, which older builds do not support.
     boolean hasSelectors() {
         return permissions.toUtf8().contains(" (");

@@ -16,17 +16,20 @@ import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encoding of writes: a version, an opcode, then the fields in the order of the record.
+/// Encoding of writes: a header, an opcode, then the fields in the order of the record. The header
+/// is the byte 1, or the byte 2 and the cluster version whose semantics apply, from 4 on. Steps of
+/// a transaction have the header 1 and the semantics of the transaction.
 ///
-/// Logs contain these bytes, so numbers are never reused. Every change to the meaning of a write,
-/// such as a new field or choice, needs a new opcode, for which [#versionOf] returns the cluster
-/// version that supports it.
+/// Logs contain these bytes, so numbers are never reused. A new field or choice needs a new opcode,
+/// for which [#versionOf] returns the cluster version that supports it.
 public final class WriteCodec {
     private static final int VERSION = 1;
+    private static final int VERSIONED = 2;
     private static final int SET = 1;
     private static final int DELETE = 2;
     private static final int INCREMENT = 3;
@@ -62,9 +65,22 @@ public final class WriteCodec {
 
     private WriteCodec() {}
 
-    /// Encodes a write.
+    /// Encodes a write with the semantics of cluster versions 1 to 3.
     public static Bytes encode(KvWrite write) {
-        BytesWriter out = new BytesWriter().u8(VERSION);
+        return encode(write, ClusterVersion.V3);
+    }
+
+    /// Encodes a write with the semantics of a cluster version.
+    public static Bytes encode(KvWrite write, int clusterVersion) {
+        BytesWriter out = new BytesWriter();
+        return encode(
+                write,
+                clusterVersion < ClusterVersion.V4
+                        ? out.u8(VERSION)
+                        : out.u8(VERSIONED).u8(clusterVersion));
+    }
+
+    private static Bytes encode(KvWrite write, BytesWriter out) {
         switch (write) {
             case KvWrite.Set(
                             Bytes key,
@@ -138,21 +154,38 @@ public final class WriteCodec {
         return out.finish();
     }
 
-    /// Lowest cluster version in which the write may be logged, or [#UNKNOWN] if this build does
-    /// not support it. Checks version and opcode only, also of the steps of a transaction.
+    /// Lowest cluster version that has the encoding of a write, or [#UNKNOWN] if this build does
+    /// not support it. Checks header and opcode only, also of the steps of a transaction: the
+    /// commands that it names may need a later version.
     public static int versionOf(Bytes encoded) {
         if (encoded.length() < 2) {
             return 1;
         }
-        int version = encoded.at(0) & 0xff;
-        int opcode = encoded.at(1) & 0xff;
-        if (version != VERSION || opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
+        if (encoded.at(0) == VERSION) {
+            return versionOfOpcode(encoded.at(1), encoded);
+        }
+        int version = encoded.at(1) & 0xff;
+        boolean isKnown = encoded.at(0) == VERSIONED && isKnown(version) && encoded.length() > 2;
+        return isKnown ? Math.max(version, versionOfOpcode(encoded.at(2), encoded)) : UNKNOWN;
+    }
+
+    private static boolean isKnown(int version) {
+        return version >= ClusterVersion.V4 && version <= ClusterVersion.LATEST;
+    }
+
+    private static int versionOfOpcode(int opcode, Bytes encoded) {
+        if (opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
             return UNKNOWN;
         }
         if (opcode == TRANSACTION) {
             return versionOfSteps(encoded);
         }
         return opcode <= PERSIST ? 1 : opcode <= CALL ? 2 : 3;
+    }
+
+    /// The cluster version whose semantics apply to a valid write. Versions 1 to 3 have the same.
+    public static int semanticsOf(Bytes encoded) {
+        return encoded.at(0) == VERSIONED ? encoded.at(1) & 0xff : ClusterVersion.V3;
     }
 
     private static int versionOfSteps(Bytes transaction) {
@@ -179,7 +212,10 @@ public final class WriteCodec {
         for (int left = in.count(5); left > 0; left--) {
             int kind = in.u8();
             Bytes step = in.bytes();
-            boolean isNested = step.length() > 1 && kind == 1 && step.at(1) == TRANSACTION;
+            boolean isNested =
+                    step.length() > 1
+                            && kind == 1
+                            && (step.at(0) != VERSION || step.at(1) == TRANSACTION);
             if (isNested || kind < 1 || kind > 2) {
                 throw new MalformedBytes("a step of kind " + kind);
             }
@@ -197,7 +233,7 @@ public final class WriteCodec {
     public static KvWrite decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && !(version == VERSIONED && isKnown(in.u8()))) {
             throw new MalformedBytes("write of version " + version);
         }
         KvWrite write = body(in);
@@ -286,5 +322,21 @@ public final class WriteCodec {
             throw new MalformedBytes("expiry out of range: " + micros);
         }
         return kind == 2 ? new Expiry.After(micros) : new Expiry.At(micros);
+    }
+
+    /// Whether a write may contain a [DataCall]. Cheaper than decoding it.
+    public static boolean namesCommands(Bytes encoded) {
+        int at = !encoded.isEmpty() && encoded.at(0) == VERSIONED ? 2 : 1;
+        return encoded.length() > at && (encoded.at(at) == CALL || encoded.at(at) == TRANSACTION);
+    }
+
+    /// Header and opcode of a write that is [#UNKNOWN], for a message.
+    public static String describe(Bytes encoded) {
+        return encoded.at(0) == VERSIONED && encoded.length() > 2
+                ? "cluster version "
+                        + (encoded.at(1) & 0xff)
+                        + " and opcode "
+                        + (encoded.at(2) & 0xff)
+                : "format " + (encoded.at(0) & 0xff) + " and opcode " + (encoded.at(1) & 0xff);
     }
 }

@@ -1,9 +1,12 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Rows to write and remove atomically. Not thread-safe.
 ///
@@ -12,6 +15,10 @@ import java.util.Optional;
 public final class WriteSet {
     private final Map<Bytes, Optional<Bytes>> rows = new LinkedHashMap<>();
     private long after;
+
+    /// Rows changed since the savepoint, with their changes before it (null for none). Null without
+    /// a savepoint.
+    private @Nullable Map<Bytes, @Nullable Optional<Bytes>> replaced;
 
     /// Makes the set depend on an earlier write: it is refused if that write was lost.
     ///
@@ -27,22 +34,50 @@ public final class WriteSet {
 
     /// Sets a row.
     public void put(Bytes key, Bytes value) {
-        rows.put(key, Optional.of(value));
+        put(key, Optional.of(value));
     }
 
     /// Removes a row; harmless if there is none.
     public void remove(Bytes key) {
-        rows.put(key, Optional.empty());
+        put(key, Optional.empty());
     }
 
     /// Adds a change; an empty value means that the row is removed.
     void put(Bytes key, Optional<Bytes> value) {
-        rows.put(key, value);
+        Optional<Bytes> before = rows.put(key, value);
+        if (replaced != null && !replaced.containsKey(key)) {
+            replaced.put(key, before);
+        }
+    }
+
+    /// Marks the state to which [#rollBack] returns.
+    public void setSavepoint() {
+        replaced = new HashMap<>();
+    }
+
+    /// Keeps the changes since the savepoint.
+    public void releaseSavepoint() {
+        replaced = null;
+    }
+
+    /// Discards the changes since the savepoint, and returns their rows in any order.
+    public Collection<Bytes> rollBack() {
+        if (replaced == null) {
+            throw new IllegalStateException("there is no savepoint");
+        }
+        replaced.forEach((key, before) -> {
+            if (before == null) {
+                rows.remove(key);
+            } else {
+                rows.put(key, before);
+            }
+        });
+        return replaced.keySet();
     }
 
     /// Adds changes; an empty value means that the row is removed.
     void putAll(Map<Bytes, Optional<Bytes>> changes) {
-        rows.putAll(changes);
+        changes.forEach(this::put);
     }
 
     /// The changes, in the order in which their rows were first changed; empty means removed.

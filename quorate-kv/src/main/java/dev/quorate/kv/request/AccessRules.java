@@ -49,7 +49,8 @@ public record AccessRules(
         List<String> words = new ArrayList<>();
         for (String word : text.split(" ", -1)) {
             if (!word.isEmpty()) {
-                words.add(word.startsWith(STORED_SELECTOR) ? word.substring(1) : word);
+                String rule = RuleText.unescape(word);
+                words.add(rule.startsWith(STORED_SELECTOR) ? rule.substring(1) : rule);
             }
         }
         AccessRules rules = NOTHING;
@@ -112,9 +113,8 @@ public record AccessRules(
     /// without effect, so that the user can still log in there.
     public String stored() {
         String more = selectorsText();
-        return more.isEmpty()
-                ? userText()
-                : userText() + (" " + more).replace(" ", " " + STORED_SELECTOR);
+        String marked = more.isEmpty() ? "" : (" " + more).replace(" ", " " + STORED_SELECTOR);
+        return RuleText.escape(userText() + marked);
     }
 
     private String userText() {
@@ -137,7 +137,7 @@ public record AccessRules(
         boolean isAll =
                 root.equals(AccessSelector.EVERYTHING)
                         || selectors.contains(AccessSelector.EVERYTHING);
-        return isAll ? "" : withPasswords(true, List.of()).text();
+        return isAll ? "" : RuleText.escape(withPasswords(true, List.of()).text());
     }
 
     /// Adds a rule.
@@ -156,10 +156,10 @@ public record AccessRules(
             case "sanitize-payload", "skip-sanitize-payload" -> this;
             default ->
                     switch (rule.isEmpty() ? ' ' : rule.charAt(0)) {
-                        case '>' -> withPasswords(false, plus(passwords, hash(rest)));
-                        case '<' -> withPasswords(hasNoPassword, minus(passwords, hash(rest)));
-                        case '#' -> withPasswords(false, plus(passwords, checkedHash(rest)));
-                        case '!' -> withPasswords(hasNoPassword, minus(passwords, rest));
+                        case '>' -> withPassword(RuleText.bytes(rest));
+                        case '<' -> withoutPassword(rule, hashes(RuleText.bytes(rest)));
+                        case '#' -> withPasswords(false, plus(passwords, checkedHash(rule)));
+                        case '!' -> withoutPassword(rule, List.of(checkedHash(rule)));
                         case '(' -> withSelectors(plus(selectors, selector(rule)));
                         default -> withRoot(root.with(rule));
                     };
@@ -189,6 +189,22 @@ public record AccessRules(
         return new AccessRules(isEnabled, none, hashes, root, selectors);
     }
 
+    private AccessRules withPassword(Bytes password) {
+        return withPasswords(false, plus(minus(passwords, textHash(password)), hash(password)));
+    }
+
+    private AccessRules withoutPassword(String rule, List<String> hashes) throws RefusedException {
+        List<String> left = new ArrayList<>(passwords);
+        if (!left.removeAll(hashes)) {
+            throw RefusedException.because(
+                    "ERR Error in ACL SETUSER modifier '"
+                            + rule
+                            + "': The password you are trying to remove from the user does not"
+                            + " exist");
+        }
+        return withPasswords(hasNoPassword, left);
+    }
+
     private AccessRules withRoot(AccessSelector selector) {
         return new AccessRules(isEnabled, hasNoPassword, passwords, selector, selectors);
     }
@@ -214,11 +230,12 @@ public record AccessRules(
                 "ERR Error in ACL SETUSER modifier '" + rule + "': Syntax error");
     }
 
-    private static String checkedHash(String hash) throws RefusedException {
+    private static String checkedHash(String rule) throws RefusedException {
+        String hash = rule.substring(1);
         if (hash.length() != HASH_DIGITS || !hash.matches("[0-9a-f]+")) {
             throw RefusedException.because(
-                    "ERR Error in ACL SETUSER modifier '#"
-                            + hash
+                    "ERR Error in ACL SETUSER modifier '"
+                            + rule
                             + "': The password hash must be exactly 64 characters and contain only"
                             + " lowercase hexadecimal characters");
         }
@@ -226,22 +243,34 @@ public record AccessRules(
     }
 
     /// The hash under which a password is stored.
-    public static String hash(String password) {
+    private static String hash(Bytes password) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of()
-                    .formatHex(digest.digest(password.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(digest.digest(password.toByteArray()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 
+    /// The hash that was stored before cluster version 4: invalid UTF-8 became U+FFFD first.
+    private static String textHash(Bytes password) {
+        return hash(Bytes.utf8(password.toUtf8()));
+    }
+
+    private static List<String> hashes(Bytes password) {
+        return List.of(hash(password), textHash(password));
+    }
+
     /// Whether the user may log in with a password.
-    public boolean accepts(String password) {
-        byte[] hash = hash(password).getBytes(StandardCharsets.UTF_8);
+    public boolean accepts(Bytes password) {
         boolean isRight = hasNoPassword;
-        for (String known : passwords) {
-            isRight |= MessageDigest.isEqual(hash, known.getBytes(StandardCharsets.UTF_8));
+        for (String hash : hashes(password)) {
+            for (String known : passwords) {
+                isRight |=
+                        MessageDigest.isEqual(
+                                hash.getBytes(StandardCharsets.UTF_8),
+                                known.getBytes(StandardCharsets.UTF_8));
+            }
         }
         return isEnabled && isRight;
     }
@@ -250,11 +279,15 @@ public record AccessRules(
     /// all of it.
     ///
     /// @param request with a valid number of arguments
+    /// @param version cluster version whose categories apply
     /// @throws RefusedException if not, for the reason of the selector that allows most
-    public void check(CommandSpec spec, List<Bytes> request) throws RefusedException {
-        RefusedException refusal = root.refusal(spec, request);
+    public void check(CommandSpec spec, List<Bytes> request, int version) throws RefusedException {
+        RefusedException refusal = root.refusal(spec, request, version);
         for (AccessSelector selector : selectors) {
-            refusal = refusal == null ? null : later(refusal, selector.refusal(spec, request));
+            refusal =
+                    refusal == null
+                            ? null
+                            : later(refusal, selector.refusal(spec, request, version));
         }
         if (refusal != null) {
             throw refusal;

@@ -6,13 +6,14 @@ import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Commands together with the keys and channels that they may use: the selectors of Redis. Every
 /// user has one, and may have more. Immutable.
 ///
 /// Scripts are checked on every replica when their log entry is applied. So a change of what the
-/// rules allow needs a new kind of write, because replicas with different builds must agree.
+/// rules allow must depend on the version of the entry.
 ///
 /// @param keys rules such as `~app:*`, `%R~*`
 /// @param channels rules such as `&news`
@@ -24,23 +25,6 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     /// Allows everything.
     static final AccessSelector EVERYTHING =
             new AccessSelector(List.of("~*"), List.of("&*"), List.of("+@all"));
-
-    /// Commands whose answer says little about the keys, unless they have further options. All
-    /// others need the right to read their keys.
-    private static final List<String> ONLY_WRITE =
-            List.of("set", "setex", "psetex", "mset", "del", "unlink", "hset", "lpush", "rpush");
-
-    private static final List<String> FOR_ADMINISTRATORS =
-            List.of(
-                    "acl|deluser",
-                    "acl|dryrun",
-                    "acl|getuser",
-                    "acl|list",
-                    "acl|log",
-                    "acl|setuser",
-                    "acl|users",
-                    "client|kill",
-                    "client|list");
 
     public AccessSelector {
         keys = List.copyOf(keys);
@@ -124,14 +108,14 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     /// The reason why a command on its keys and channels is not allowed; null if it is.
     ///
     /// @param request with a valid number of arguments
-    @Nullable RefusedException refusal(CommandSpec spec, List<Bytes> request) {
-        if (!mayRun(spec, request)) {
+    @Nullable RefusedException refusal(CommandSpec spec, List<Bytes> request, int version) {
+        if (!mayRun(spec, request, version)) {
             return RefusedException.denied(
                     Reason.COMMAND,
                     spec.name(),
                     "NOPERM this user has no permissions to run the '" + spec.name() + "' command");
         }
-        return spec.group().equals("pubsub")
+        return spec.group() == CommandGroup.PUBSUB
                 ? channelRefusal(spec, request)
                 : keyRefusal(spec, request);
     }
@@ -140,10 +124,9 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         if (keys.equals(EVERYTHING.keys)) {
             return null;
         }
-        boolean reads =
-                !ONLY_WRITE.contains(spec.name())
-                        || (spec.name().equals("set") && answersContent(request));
-        boolean writes = !spec.flags().contains("readonly") && !spec.group().equals("transactions");
+        boolean reads = spec.access().readsKeys().test(request);
+        boolean writes =
+                !spec.has(CommandFlag.READONLY) && spec.group() != CommandGroup.TRANSACTIONS;
         for (Bytes key : spec.keys(request)) {
             if ((reads && !matches(keys, "%R~", key)) || (writes && !matches(keys, "%W~", key))) {
                 return RefusedException.denied(
@@ -157,14 +140,15 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     }
 
     private @Nullable RefusedException channelRefusal(CommandSpec spec, List<Bytes> request) {
+        ChannelUse use = spec.access().channels();
         int last =
-                switch (spec.name()) {
-                    case "publish", "spublish" -> 2;
-                    case "subscribe", "psubscribe", "ssubscribe" -> request.size();
-                    default -> 1;
+                switch (use) {
+                    case NONE -> 1;
+                    case FIRST -> 2;
+                    case ALL, PATTERNS -> request.size();
                 };
         for (Bytes channel : request.subList(1, last)) {
-            if (!mayUse(channel, spec.name().equals("psubscribe"))) {
+            if (!mayUse(channel, use == ChannelUse.PATTERNS)) {
                 return RefusedException.denied(
                         Reason.CHANNEL,
                         channel.toUtf8(),
@@ -175,29 +159,18 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         return null;
     }
 
-    /// Whether the options of a `SET` make its answer depend on the value before.
-    private static boolean answersContent(List<Bytes> request) {
-        return request.stream()
-                .skip(3)
-                .map(CommandSpec::lower)
-                .anyMatch(option -> List.of("get", "ifeq", "ifne").contains(option));
-    }
-
-    private boolean mayRun(CommandSpec spec, List<Bytes> request) {
+    private boolean mayRun(CommandSpec spec, List<Bytes> request, int version) {
         if (commands.equals(EVERYTHING.commands)) {
             return true;
         }
         String subcommand = request.size() > 1 ? CommandSpec.lower(request.get(1)) : "";
-        List<String> categories = new ArrayList<>(spec.categories());
-        if (FOR_ADMINISTRATORS.contains(spec.name() + "|" + subcommand)) {
-            categories.addAll(List.of("admin", "dangerous"));
-        }
+        Set<AclCategory> categories = spec.access().categoriesOf(subcommand, version);
         boolean allowed = false;
         for (String rule : commands) {
             String name = rule.substring(1);
             boolean concerns =
                     name.startsWith("@")
-                            ? name.equals("@all") || categories.contains(name.substring(1))
+                            ? name.equals("@all") || includes(categories, name.substring(1))
                             : name.equals(spec.name())
                                     || name.equals(spec.name() + "|" + subcommand);
             allowed = concerns ? rule.startsWith("+") : allowed;
@@ -205,10 +178,15 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         return allowed;
     }
 
+    private static boolean includes(Set<AclCategory> categories, String name) {
+        AclCategory category = AclCategory.named(name);
+        return category != null && categories.contains(category);
+    }
+
     /// See [AccessRules#mayUse].
     boolean mayUse(Bytes channel, boolean isPattern) {
         return isPattern
-                ? channels.contains("&*") || channels.contains("&" + channel.toUtf8())
+                ? channels.contains("&*") || channels.contains("&" + RuleText.of(channel))
                 : matches(channels, "&", channel);
     }
 
@@ -216,7 +194,7 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     private static boolean matches(List<String> rules, String special, Bytes name) {
         for (String rule : rules) {
             int start = rule.startsWith("~") ? 1 : rule.startsWith(special) ? special.length() : 0;
-            if (start > 0 && new Glob(Bytes.utf8(rule.substring(start))).matches(name)) {
+            if (start > 0 && new Glob(RuleText.bytes(rule.substring(start))).matches(name)) {
                 return true;
             }
         }

@@ -1,126 +1,115 @@
 package dev.quorate.kv.request;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.types.Bytes;
-import java.util.ArrayList;
+import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// Entry of the command table, with the fields of Redis's `COMMAND` reply.
+/// Everything about a command except its handler. Made by a [CommandBuilder].
 ///
-/// What scripts may do depends on names, arities, flags and categories, on every replica: a change
-/// of these for a command that scripts can call needs a new kind of write.
+/// Every replica checks the commands of a script against these specifications. So a change of
+/// arity, keys or access of such a command must depend on the version of the log entry.
 ///
 /// @param name in lower case
 /// @param arity number of arguments including the name; a negative number is a minimum
-/// @param firstKey position of the first key; `0` for none
-/// @param lastKey position of the last key; negative positions count from the end
-/// @param step distance between keys
-/// @param group command group in Redis's documentation
-/// @param since first version of Redis with this command
-/// @param difference deviation from Redis's behaviour; empty for none
+/// @param since first [dev.quorate.types.ClusterVersion] whose log entries may use the command
+/// @param event of the keys that a [dev.quorate.kv.command.DataCall] changes; null for none
 public record CommandSpec(
         String name,
         int arity,
-        List<String> flags,
-        int firstKey,
-        int lastKey,
-        int step,
-        String group,
-        String since,
-        String complexity,
-        String summary,
-        String difference) {
-    /// Commands that are slow or reveal much, besides those of administrators.
-    private static final List<String> DANGEROUS = List.of("flushall", "flushdb", "info", "keys");
-
-    public CommandSpec {
-        flags = List.copyOf(flags);
+        CommandGroup group,
+        Set<CommandFlag> flags,
+        KeySpec keySpec,
+        int since,
+        KeyEvent.@Nullable Choice event,
+        Access access,
+        Dispatch dispatch,
+        Doc doc) {
+    /// What the rules of users are applied to.
+    ///
+    /// @param categoriesBeforeV4 for scripts in log entries of earlier cluster versions
+    /// @param subcommands those of Redis with their categories, also those that are refused here,
+    ///   so that its rules are valid
+    /// @param readsKeys whether a request needs the right to read its keys
+    /// @param secretsFrom position of the first argument that may be a password
+    public record Access(
+            Set<AclCategory> categories,
+            Set<AclCategory> categoriesBeforeV4,
+            Map<String, Set<AclCategory>> subcommands,
+            Predicate<List<Bytes>> readsKeys,
+            ChannelUse channels,
+            int secretsFrom) {
+        /// The categories of a request under the rules of a cluster version.
+        ///
+        /// @param subcommand its first argument, in lower case
+        Set<AclCategory> categoriesOf(String subcommand, int version) {
+            return version < ClusterVersion.V4
+                    ? categoriesBeforeV4
+                    : subcommands.getOrDefault(subcommand, categories);
+        }
     }
+
+    /// How the server treats requests.
+    ///
+    /// @param reply of a [dev.quorate.kv.command.DataCall]; other writes and queries show it by
+    ///   their type
+    /// @param isForSubscribers whether a RESP2 client with subscriptions may send it
+    public record Dispatch(
+            Blocking blocking,
+            ReplySize reply,
+            AcrossSlots acrossSlots,
+            InTransaction inTransaction,
+            boolean isForSubscribers) {}
+
+    /// For `COMMAND` and the compatibility page.
+    ///
+    /// @param redisVersion first version of Redis with this command
+    /// @param difference deviation from Redis's behaviour; empty for none
+    public record Doc(
+            String redisVersion,
+            String complexity,
+            String summary,
+            String difference,
+            List<CommandTip> tips) {}
 
     /// Whether a request may have this number of arguments, its name included.
     public boolean fits(int arguments) {
         return arity >= 0 ? arguments == arity : arguments >= -arity;
     }
 
-    /// Categories of Redis's access control lists.
-    public List<String> categories() {
-        List<String> categories = new ArrayList<>();
-        categories.add(
-                switch (group) {
-                    case "generic" -> "keyspace";
-                    case "sorted-set" -> "sortedset";
-                    case "transactions" -> "transaction";
-                    default -> name.contains("bit") ? "bitmap" : group;
-                });
-        categories.add(flags.contains("fast") ? "fast" : "slow");
-        if (flags.contains("write")) {
-            categories.add("write");
-        }
-        if (flags.contains("readonly")) {
-            categories.add("read");
-        }
-        if (flags.contains("blocking")) {
-            categories.add("blocking");
-        }
-        if (DANGEROUS.contains(name)) {
-            categories.add("dangerous");
-        }
-        if (flags.contains("admin")) {
-            categories.add("admin");
-            categories.add("dangerous");
-        }
-        return categories;
+    /// Whether the command has a flag.
+    public boolean has(CommandFlag flag) {
+        return flags.contains(flag);
     }
 
     /// Whether requests have keys.
     public boolean hasKeys() {
-        return firstKey > 0 || flags.contains("movablekeys");
+        return !keySpec.equals(KeySpec.NONE);
     }
 
-    /// Keys of a request whose number of arguments is valid. Empty if the request says wrongly how
-    /// many there are.
-    public List<Bytes> keys(List<Bytes> arguments) {
-        List<Bytes> keys = new ArrayList<>();
-        if (flags.contains("movablekeys") && group.equals("stream")) {
-            keys.addAll(StreamReading.keysOf(arguments));
-        } else if (flags.contains("movablekeys")) {
-            // after the name, and a script, a timeout or a target
-            boolean hasTarget = firstKey > 0;
-            boolean isSecond = hasTarget || group.equals("scripting") || flags.contains("blocking");
-            int position = isSecond ? 2 : 1;
-            long count = Decimal.parse(arguments.get(position)).orElse(0);
-            if (count > 0 && count < arguments.size() - position) {
-                if (hasTarget) {
-                    keys.add(arguments.get(firstKey));
-                }
-                int first = position + 1;
-                keys.addAll(arguments.subList(first, first + (int) count));
-            }
-        } else if (name.equals("sort")) {
-            keys.add(arguments.get(firstKey));
-            keys.addAll(sortTarget(arguments));
-        } else if (firstKey > 0) {
-            int last = lastKey < 0 ? arguments.size() + lastKey : lastKey;
-            for (int i = firstKey; i <= last; i += step) {
-                keys.add(arguments.get(i));
-            }
-        }
-        return keys;
+    /// See [KeySpec#of].
+    public List<Bytes> keys(List<Bytes> request) {
+        return keySpec.of(request);
     }
 
-    /// The key after the last option `STORE` of `SORT`.
-    private static List<Bytes> sortTarget(List<Bytes> arguments) {
-        List<Bytes> target = List.of();
-        for (int i = 2; i + 1 < arguments.size(); i++) {
-            switch (lower(arguments.get(i))) {
-                case "limit" -> i += 2;
-                case "by", "get" -> i++;
-                case "store" -> target = List.of(arguments.get(++i));
-                default -> {}
-            }
-        }
-        return target;
+    /// The arguments of a command that reads streams; null for other commands.
+    public @Nullable StreamReading reading(List<Bytes> request) throws RefusedException {
+        return keySpec instanceof KeySpec.AfterStreams(boolean hasGroup)
+                ? StreamReading.parse(request, hasGroup)
+                : null;
+    }
+
+    /// Whether a query with these words waits for an element.
+    public boolean waits(List<Bytes> words) {
+        return switch (dispatch.blocking()) {
+            case NEVER -> false;
+            case ON_ANY_KEY, ON_SOURCE, ON_COUNTED_KEYS -> true;
+            case ON_STREAMS -> StreamReading.waits(words);
+        };
     }
 
     /// A name or an option, as it is compared.

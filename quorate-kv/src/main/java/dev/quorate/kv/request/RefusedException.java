@@ -24,22 +24,24 @@ public final class RefusedException extends Exception {
     public record Denial(Reason reason, String object) {}
 
     private final transient @Nullable Denial denial;
+    private final boolean isLimit;
 
     private RefusedException(String text) {
-        this(text, null);
+        this(text, null, /* isLimit= */ false);
     }
 
-    private RefusedException(String text, @Nullable Denial denial) {
+    private RefusedException(String text, @Nullable Denial denial, boolean isLimit) {
         // part of normal operation: no stack trace
         super(text, null, false, false);
         this.denial = denial;
+        this.isLimit = isLimit;
     }
 
     /// The user lacks a right.
     ///
     /// @param text the whole error message, including its code
     public static RefusedException denied(Reason reason, String object, String text) {
-        return new RefusedException(text, new Denial(reason, object));
+        return new RefusedException(text, new Denial(reason, object), /* isLimit= */ false);
     }
 
     /// Which right the user lacks; null if the request is refused for another reason.
@@ -52,6 +54,18 @@ public final class RefusedException extends Exception {
     /// @param text the whole error message, including its code
     public static RefusedException because(String text) {
         return new RefusedException(text);
+    }
+
+    /// The request exceeds a limit that a single Redis server does not have.
+    ///
+    /// @param text the whole error message, including its code
+    public static RefusedException limit(String text) {
+        return new RefusedException(text, null, /* isLimit= */ true);
+    }
+
+    /// Whether it was made by [#limit].
+    public boolean isLimit() {
+        return isLimit;
     }
 
     /// An option is unknown or incomplete.

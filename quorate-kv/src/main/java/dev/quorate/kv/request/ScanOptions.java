@@ -54,7 +54,7 @@ public record ScanOptions(Bytes pattern, Bytes type, int count, boolean namesOnl
     /// compared.
     public static Bytes pattern(Bytes text) throws RefusedException {
         if (text.length() > Glob.BYTES_MAX) {
-            throw RefusedException.because("ERR pattern exceeds " + Glob.BYTES_MAX + " bytes");
+            throw RefusedException.limit("ERR pattern exceeds " + Glob.BYTES_MAX + " bytes");
         }
         return text.equals(Bytes.utf8("*")) ? Bytes.EMPTY : text;
     }

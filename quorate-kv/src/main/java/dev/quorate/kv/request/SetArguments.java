@@ -124,4 +124,12 @@ final class SetArguments {
         }
         expiry = wanted;
     }
+
+    /// Whether the options of a `SET` make its reply depend on the value before.
+    static boolean readsValue(List<Bytes> request) {
+        return request.stream()
+                .skip(3)
+                .map(CommandSpec::lower)
+                .anyMatch(List.of("get", "ifeq", "ifne")::contains);
+    }
 }

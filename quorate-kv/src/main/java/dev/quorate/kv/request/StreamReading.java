@@ -42,9 +42,10 @@ public record StreamReading(
 
     /// Parses a request, its name included.
     ///
+    /// @param hasGroup whether it is `XREADGROUP`
     /// @throws RefusedException if it is invalid
-    public static StreamReading parse(List<Bytes> request) throws RefusedException {
-        boolean hasGroup = CommandSpec.lower(request.getFirst()).equals("xreadgroup");
+    public static StreamReading parse(List<Bytes> request, boolean hasGroup)
+            throws RefusedException {
         Bytes group = null;
         Bytes consumer = null;
         long count = 0;
@@ -109,15 +110,6 @@ public record StreamReading(
     /// Whether a request has the option `BLOCK`, as [#waiting] writes it.
     static boolean waits(List<Bytes> request) {
         return request.get(1).equals(BLOCK);
-    }
-
-    /// Keys of a request; empty if it is invalid.
-    static List<Bytes> keysOf(List<Bytes> request) {
-        try {
-            return parse(request).keys;
-        } catch (RefusedException _) {
-            return List.of();
-        }
     }
 
     /// Whether the command waits for an entry.

@@ -1,6 +1,7 @@
-/// Commands with keys: their descriptions, and the translation of requests into writes and queries.
+/// Definitions of commands, the rules of users, and the translation of requests into typed writes
+/// and queries.
 ///
-/// Start with [dev.quorate.kv.request.DataRequests]. Uses `command`.
+/// Start with [dev.quorate.kv.request.CommandSpec]. Uses `command`.
 @NullMarked
 package dev.quorate.kv.request;
 

@@ -1,5 +1,6 @@
 package dev.quorate.kv.script;
 
+import com.dylibso.chicory.runtime.ChicoryInterruptedException;
 import com.dylibso.chicory.runtime.ExportFunction;
 import com.dylibso.chicory.runtime.HostFunction;
 import com.dylibso.chicory.runtime.ImportValues;
@@ -28,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Lua 5.1 with the libraries of Redis, compiled to WebAssembly and that to Java classes.
@@ -47,6 +49,14 @@ public final class LuaInterpreter {
     private static final String MACHINE = "dev.quorate.kv.script.LuaMachine";
     private static final Reply NO_MEMORY = new Reply.Failure("ERR script needs too much memory");
 
+    /// Errors that the interpreter raises at its limits. It reports them in no other way, and any
+    /// change of its code would change the step counts of logged scripts.
+    private static final Pattern LIMIT_ERROR =
+            Pattern.compile(
+                    "(?:^ERR|:\\d+:) (?:not enough memory|C stack overflow|pattern too complex|the"
+                            + " answer is nested too deeply|data nested too deeply|too many nested"
+                            + " coroutines)(?: script: on @user_script:-?\\d+\\.)?$");
+
     private final Instance instance;
     private final ExportFunction attempt;
     private final ExportFunction room;
@@ -60,6 +70,12 @@ public final class LuaInterpreter {
 
     /// Whether a script was stopped inside of functions that did not clean up.
     private boolean isBroken;
+
+    /// Depth of protected calls.
+    private int depth;
+
+    /// Whether the script has ended with an error that it has not caught.
+    private boolean hasFailed;
 
     private LuaInterpreter() {
         ValType number = ValType.I32;
@@ -128,9 +144,11 @@ public final class LuaInterpreter {
     /// The end of a script.
     ///
     /// @param stepsLeft of those that it might take; at least 0
-    public record Result(Reply answer, long stepsLeft) {}
+    /// @param exceededLimit whether the script ended for lack of steps, memory or depth
+    public record Result(Reply answer, long stepsLeft, boolean exceededLimit) {}
 
-    /// Runs a script. An error is an answer, too; what the script did before it remains done.
+    /// Runs a script. An error is an answer, too. An exception of `commands` ends the script, which
+    /// cannot catch it, and is passed on.
     ///
     /// @param steps that it may take
     public static Result run(
@@ -143,11 +161,12 @@ public final class LuaInterpreter {
         LuaInterpreter interpreter = idle == null ? new LuaInterpreter() : idle;
         Reply answer = interpreter.execute(script, keys, arguments, steps, commands);
         long stepsLeft = Math.clamp(interpreter.left.apply()[0], 0, steps);
+        boolean exceededLimit = interpreter.exceededLimit(answer);
         // memory cannot shrink, and its size would affect the next script
         if (interpreter.restore() && IDLE.size() < IDLE_MAX) {
             IDLE.add(interpreter);
         }
-        return new Result(answer, stepsLeft);
+        return new Result(answer, stepsLeft, exceededLimit);
     }
 
     private Reply execute(
@@ -157,9 +176,11 @@ public final class LuaInterpreter {
             long steps,
             ScriptCommands called) {
         commands = called;
+        hasFailed = false;
         try {
             int place = write(new BytesWriter().bytes(script).list(keys).list(arguments).finish());
             long answer = place == 0 ? 0 : run.apply(steps)[0];
+            isBroken = answer == 0;
             return answer == 0
                     ? NO_MEMORY
                     : ReplyCodec.decode(read((int) (answer >>> Integer.SIZE), (int) answer));
@@ -168,16 +189,33 @@ public final class LuaInterpreter {
             return new Reply.Failure("ERR script stopped: it has taken too many steps");
         } catch (ChicoryException e) {
             isBroken = true;
-            if (e.getCause() instanceof StackOverflowError) {
-                // other replicas may have had more room
-                throw new IllegalStateException("a script has used up the thread's stack", e);
-            }
+            requireCausedByScript(e);
             return new Reply.Failure("ERR script stopped: " + e.getMessage());
         } catch (MalformedBytes e) {
+            isBroken = true;
             return new Reply.Failure("ERR script stopped: " + e.getMessage());
         } finally {
             commands = null;
         }
+    }
+
+    /// An interrupt, or a lack of stack or heap, happens on one replica only and must not become
+    /// its reply.
+    private static void requireCausedByScript(ChicoryException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ChicoryInterruptedException
+                    || cause instanceof VirtualMachineError) {
+                throw new IllegalStateException(
+                        "a script cannot be completed on this thread: " + cause, failure);
+            }
+        }
+    }
+
+    private boolean exceededLimit(Reply answer) {
+        return isBroken
+                || (hasFailed
+                        && answer instanceof Reply.Failure(String text)
+                        && LIMIT_ERROR.matcher(text).find());
     }
 
     /// Makes the memory as it was before the first script; returns false if that is impossible.
@@ -191,11 +229,15 @@ public final class LuaInterpreter {
 
     /// Calls a function of Lua; an error ends the call.
     private long[] attempt(Instance caller, long... call) {
+        depth++;
         try {
             attempt.apply(call);
             return new long[] {0};
         } catch (RaisedError _) {
+            hasFailed |= depth == 1;
             return new long[] {1};
+        } finally {
+            depth--;
         }
     }
 

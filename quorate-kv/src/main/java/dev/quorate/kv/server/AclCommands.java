@@ -4,18 +4,22 @@ import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.AccessSelector;
+import dev.quorate.kv.request.AclCategory;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.RuleText;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `ACL`, which manages users.
@@ -26,13 +30,12 @@ final class AclCommands {
     private static final int PASSWORD_BITS = 256;
     private static final int PASSWORD_BITS_MAX = 4_096;
 
-    /// Categories of Redis without a command here, and the one of all commands.
-    private static final List<String> UNUSED_CATEGORIES = List.of("all", "geo", "hyperloglog");
-
     private final Users users;
     private final CommandTable table;
+    private final IntSupplier clusterVersion;
 
-    AclCommands(Users users, CommandTable table) {
+    AclCommands(Users users, CommandTable table, IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.users = users;
         this.table = table;
     }
@@ -53,9 +56,10 @@ final class AclCommands {
             case "setuser" -> {
                 List<String> rules =
                         AccessRules.joined(
-                                rest.subList(1, rest.size()).stream().map(Bytes::toUtf8).toList());
+                                rest.subList(1, rest.size()).stream().map(RuleText::of).toList());
                 for (String rule : rules) {
                     checkNames(rule);
+                    checkEncoding(rule);
                 }
                 yield blocking(() -> {
                     users.change(rest.getFirst().toUtf8(), rules);
@@ -72,6 +76,16 @@ final class AclCommands {
                     });
             default -> new Plan.Answer(answer(subcommand, session, request, rest));
         };
+    }
+
+    /// Builds before cluster version 4 would lock the user out.
+    private void checkEncoding(String rule) throws RefusedException {
+        boolean isStored = !rule.startsWith("<");
+        if (isStored && !RuleText.isUtf8(rule) && clusterVersion.getAsInt() < ClusterVersion.V4) {
+            throw RefusedException.because(
+                    "ERR passwords and patterns that are not UTF-8 need cluster version 4: finish"
+                            + " the upgrade first");
+        }
     }
 
     /// Refuses rules for commands, subcommands and categories that do not exist: they would have no
@@ -92,12 +106,12 @@ final class AclCommands {
         String name = rule.substring(1).toLowerCase(Locale.ROOT);
         if (name.startsWith("@")) {
             String category = name.substring(1);
-            boolean exists =
-                    UNUSED_CATEGORIES.contains(category) || categories().contains(category);
+            boolean exists = category.equals("all") || AclCategory.named(category) != null;
             return exists ? "" : UNKNOWN_NAME;
         }
         String[] parts = name.split("\\|", -1);
-        if (table.find(Bytes.utf8(parts[0])) == null) {
+        CommandSpec spec = table.find(Bytes.utf8(parts[0]));
+        if (spec == null) {
             return UNKNOWN_NAME;
         }
         if (parts.length == 1) {
@@ -106,7 +120,7 @@ final class AclCommands {
         if (parts[1].isEmpty()) {
             return "Syntax error";
         }
-        List<String> subcommands = CommandTable.subcommands(parts[0]);
+        Set<String> subcommands = spec.access().subcommands().keySet();
         if (subcommands.isEmpty()) {
             // a command may be allowed with one value of its first argument, but not denied
             return rule.startsWith("+") ? "" : UNKNOWN_NAME;
@@ -181,9 +195,13 @@ final class AclCommands {
         return users.log().newest(count);
     }
 
+    private static Reply rule(String text) {
+        return new Reply.Bulk(RuleText.bytes(text));
+    }
+
     private static Reply texts(Iterable<String> texts) {
         List<Reply> items = new ArrayList<>();
-        texts.forEach(text -> items.add(Reply.text(text)));
+        texts.forEach(text -> items.add(rule(text)));
         return new Reply.Sequence(items);
     }
 
@@ -203,9 +221,9 @@ final class AclCommands {
                 Reply.text("commands"),
                 Reply.text(rules.root().commandsText()),
                 Reply.text("keys"),
-                Reply.text(String.join(" ", rules.root().keys())),
+                rule(String.join(" ", rules.root().keys())),
                 Reply.text("channels"),
-                Reply.text(String.join(" ", rules.root().channels())),
+                rule(String.join(" ", rules.root().channels())),
                 Reply.text("selectors"),
                 new Reply.Sequence(rules.selectors().stream().map(AclCommands::describe).toList()));
     }
@@ -215,26 +233,32 @@ final class AclCommands {
                 Reply.text("commands"),
                 Reply.text(selector.commandsText()),
                 Reply.text("keys"),
-                Reply.text(String.join(" ", selector.keys())),
+                rule(String.join(" ", selector.keys())),
                 Reply.text("channels"),
-                Reply.text(String.join(" ", selector.channels())));
+                rule(String.join(" ", selector.channels())));
     }
 
-    private Set<String> categories() {
-        Set<String> categories = new TreeSet<>();
-        table.all().forEach(spec -> categories.addAll(spec.categories()));
-        return categories;
+    private static List<String> categories() {
+        return Stream.of(AclCategory.values()).map(AclCategory::text).sorted().toList();
     }
 
     private List<String> commands(Bytes category) throws RefusedException {
-        String wanted = CommandSpec.lower(category);
-        if (!categories().contains(wanted)) {
+        AclCategory wanted = AclCategory.named(CommandSpec.lower(category));
+        if (wanted == null) {
             throw RefusedException.because("ERR Unknown category '" + category.toUtf8() + "'");
         }
-        return table.all().stream()
-                .filter(spec -> spec.categories().contains(wanted))
-                .map(CommandSpec::name)
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (CommandSpec spec : table.all()) {
+            if (spec.access().categories().contains(wanted)) {
+                names.add(spec.name());
+            }
+            for (var subcommand : spec.access().subcommands().entrySet()) {
+                if (subcommand.getValue().contains(wanted)) {
+                    names.add(spec.name() + "|" + subcommand.getKey());
+                }
+            }
+        }
+        return names;
     }
 
     private static String password(List<Bytes> rest) throws RefusedException {
@@ -257,7 +281,7 @@ final class AclCommands {
             throw RefusedException.because("ERR User '" + name + "' not found");
         }
         List<Bytes> command = rest.subList(1, rest.size());
-        CommandSpec spec = table.check(command);
+        CommandSpec spec = table.check(command).spec();
         try {
             users.check(name, spec, command);
             return Reply.OK;

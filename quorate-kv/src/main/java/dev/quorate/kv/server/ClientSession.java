@@ -150,7 +150,7 @@ final class ClientSession {
     }
 
     Reply reset() {
-        transaction.unwatch();
+
         user = users.initial();
         protocol = Protocol.RESP2;
         readOnly = false;

@@ -2,9 +2,11 @@ package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.AccessRules;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.server.CommandPlanner.Call;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.config.AnnouncedAddress;
@@ -13,7 +15,6 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +30,15 @@ public final class CommandDispatcher {
     private final HostPort address;
     private final ClientRegistry clients;
     private final ListenerRole role;
-    private final CommandTable table = new CommandTable();
+    private final CommandTable table = CommandTable.ALL;
     private final DataCommands dataCommands;
-
-    /// The same for transactions, whose commands are never divided among shards.
-    private final DataCommands unsplitCommands;
 
     private final ScriptingCommands scripting;
     private final PubSubCommands pubSubCommands;
     private final AclCommands aclCommands;
-    private final ClientCommands clientCommands;
-    private final TableCommands tableCommands;
+
     private final ConfigCommands configCommands;
-    private final SlowLogCommands slowLogCommands;
+
     private final ServerInfo serverInfo;
     private final ShardRoute route;
     private final KeyspaceCommands keyspace;
@@ -64,20 +61,18 @@ public final class CommandDispatcher {
         HostPort announced = HostPort.parse(options.announced());
         this.address =
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
-        this.dataCommands = new DataCommands(options.valueBytesMax(), role);
-        this.unsplitCommands = new DataCommands(options.valueBytesMax(), ListenerRole.CLUSTER);
+        this.dataCommands = new DataCommands(options.valueBytesMax());
         this.scripting =
                 new ScriptingCommands(clients.scripts(), this::scope, options.valueBytesMax());
-        this.aclCommands = new AclCommands(clients.users(), table);
-        this.clientCommands = new ClientCommands(clients);
-        this.tableCommands = new TableCommands(table);
+        this.aclCommands = new AclCommands(clients.users(), table, cluster::version);
+
         this.configCommands = new ConfigCommands(options, clients, listener);
-        this.slowLogCommands = new SlowLogCommands(clients.slowLog());
+
         this.serverInfo = new ServerInfo(clients, listener, System.nanoTime());
         this.route = new ShardRoute(cluster, options, role);
-        this.pubSubCommands = new PubSubCommands(clients, route, options.valueBytesMax());
+        this.pubSubCommands = new PubSubCommands(clients, route);
         this.keyspace = new KeyspaceCommands(this::scope, route, role);
-        this.keyTransfer = new KeyTransfer(route, options.valueBytesMax(), role);
+        this.keyTransfer = new KeyTransfer(route, options.valueBytesMax());
         this.topology = topologyOf(cluster.view(), Map.of());
     }
 
@@ -108,7 +103,7 @@ public final class CommandDispatcher {
             return;
         }
         CommandSpec spec = table.find(command.request().getFirst());
-        if (spec == null || spec.flags().contains("blocking")) {
+        if (spec == null || spec.has(CommandFlag.BLOCKING)) {
             return;
         }
         GroupId group = groupOf(spec.keys(command.request()));
@@ -150,6 +145,34 @@ public final class CommandDispatcher {
         return route;
     }
 
+    DataCommands data() {
+        return dataCommands;
+    }
+
+    ScriptingCommands scripting() {
+        return scripting;
+    }
+
+    PubSubCommands pubSub() {
+        return pubSubCommands;
+    }
+
+    AclCommands acl() {
+        return aclCommands;
+    }
+
+    ConfigCommands config() {
+        return configCommands;
+    }
+
+    KeyspaceCommands keyspace() {
+        return keyspace;
+    }
+
+    KeyTransfer keyTransfer() {
+        return keyTransfer;
+    }
+
     /// Plans the execution of a request. Refused requests get a plan with an error as the answer.
     Plan plan(ClientSession session, List<Bytes> request) {
         if (isHttp(request.getFirst())) {
@@ -159,40 +182,22 @@ public final class CommandDispatcher {
         }
         session.begin();
         try {
-            CommandSpec spec = table.check(request);
+            CommandDefinition<CommandPlanner> command = table.check(request);
+            CommandSpec spec = command.spec();
             session.began(spec.name());
             clients.users().check(session, spec, request);
-            // inside of a transaction it would take effect before EXEC, so it is refused
-            boolean isTooEarly = session.transaction().isOpen() && spec.name().equals("unwatch");
-            if (spec.group().equals("transactions") && !isTooEarly) {
-                return transaction(spec, session.transaction(), request);
-            }
+            Call call = new Call(this, session, spec, request);
             if (session.transaction().isOpen()) {
-                return queued(spec, session, request);
+                return inTransaction(command.handler(), call);
             }
-            if (session.isOnlySubscriber() && !isForSubscribers(spec)) {
+            if (session.isOnlySubscriber() && !spec.dispatch().isForSubscribers()) {
                 throw RefusedException.because(
                         "ERR Can't execute '"
                                 + spec.name()
                                 + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
                                 + " are allowed in this context");
             }
-            if (spec.group().equals("pubsub")) {
-                return pubSubCommands.plan(spec, session, request);
-            }
-            if (spec.group().equals("scripting")) {
-                return scripting.plan(spec.name(), request, permissions(session));
-            }
-            if (!spec.hasKeys()) {
-                return plan(spec.name(), session, request);
-            }
-            if (keyTransfer.appliesTo(spec, request)) {
-                return keyTransfer.plan(spec, request);
-            }
-            Plan plan = dataCommands.plan(spec, request);
-            return spec.flags().contains("blocking") && plan instanceof Plan.OnShard one
-                    ? WaitingCommand.plan(spec, request, one, route)
-                    : plan;
+            return command.handler().plan(call);
         } catch (RefusedException e) {
             if (session.transaction().isOpen()) {
                 session.transaction().abort();
@@ -201,68 +206,31 @@ public final class CommandDispatcher {
         }
     }
 
-    private Bytes permissions(ClientSession session) {
+    /// The rules of a client's user, for scripts.
+    Bytes permissions(ClientSession session) {
         AccessRules rules = clients.users().find(session.user());
         return Bytes.utf8((rules == null ? AccessRules.NOTHING : rules).permissions());
     }
 
-    private static boolean isForSubscribers(CommandSpec spec) {
-        return switch (spec.name()) {
-            case "ping", "quit", "reset" -> true;
-            default -> spec.name().endsWith("subscribe");
-        };
-    }
-
-    /// Executes a command about transactions. An error does not abort the open one.
-    private Plan transaction(CommandSpec spec, Transaction transaction, List<Bytes> request) {
-        try {
-            return planned(spec, transaction, request);
-        } catch (RefusedException e) {
-            return new Plan.Answer(new Reply.Failure(String.valueOf(e.getMessage())));
-        }
-    }
-
-    private Plan planned(CommandSpec spec, Transaction transaction, List<Bytes> request)
-            throws RefusedException {
-        return switch (spec.name()) {
-            case "multi" -> transaction.begin();
-            case "exec" -> transaction.execute(memory());
-            case "discard" -> transaction.discard(memory());
-            case "unwatch" -> transaction.unwatch();
-            case "watch" -> {
-                List<Bytes> keys = spec.keys(request);
-                yield transaction.watch(DataRequests.slotOf(keys), keys, route);
+    /// Plans a command between `MULTI` and `EXEC`.
+    private Plan inTransaction(CommandPlanner planner, Call call) throws RefusedException {
+        return switch (call.spec().dispatch().inTransaction()) {
+            case QUEUED -> call.transaction().add(call, planner.plan(call));
+            case REFUSED ->
+                    throw RefusedException.because(
+                            "ERR " + call.spec().name() + " is not allowed in a transaction");
+            case CONTROLS -> {
+                try {
+                    yield planner.plan(call);
+                } catch (RefusedException e) {
+                    yield new Plan.Answer(new Reply.Failure(String.valueOf(e.getMessage())));
+                }
             }
-            default -> throw new IllegalStateException("unknown command: " + spec.name());
+            case DISCARDS -> {
+                call.transaction().end(memory());
+                yield planner.plan(call);
+            }
         };
-    }
-
-    /// Adds a command to the client's transaction.
-    private Plan queued(CommandSpec spec, ClientSession session, List<Bytes> request)
-            throws RefusedException {
-        if (spec.name().equals("reset") || spec.name().equals("quit")) {
-            session.transaction().end(memory());
-            return plan(spec.name(), session, request);
-        }
-        boolean isScript = spec.group().equals("scripting");
-        boolean isMessage = spec.name().equals("publish");
-        boolean isAlone = !spec.hasKeys() || KeyTransfer.COMMANDS.contains(spec);
-        if ((isAlone && !isMessage) || spec.name().endsWith("subscribe")) {
-            throw RefusedException.because(
-                    "ERR " + spec.name() + " is not allowed in a transaction");
-        }
-        long bytes = 0;
-        for (Bytes argument : request) {
-            bytes += argument.length();
-        }
-        if (isMessage) {
-            return session.transaction().publish(pubSubCommands.message(request), bytes, memory());
-        }
-        Plan plan =
-                isScript
-                        ? scripting.plan(spec.name(), request, permissions(session))
-                        : unsplitCommands.plan(spec, request);
-        return session.transaction().add(plan, bytes, memory());
     }
 
     private static boolean isHttp(Bytes name) {
@@ -273,93 +241,7 @@ public final class CommandDispatcher {
         return text.equals("post") || text.equals("host:");
     }
 
-    private Plan plan(String name, ClientSession session, List<Bytes> request)
-            throws RefusedException {
-        return switch (name) {
-            case "quit" -> new Plan.FinalAnswer(Reply.OK);
-            case "scan", "keys", "randomkey", "dbsize", "flushdb", "flushall" ->
-                    keyspace.plan(name, request);
-            case "info" -> info(request);
-            case "acl" -> aclCommands.plan(session, request);
-            case "client" -> clientCommands.plan(session, request);
-            case "cluster" -> {
-                requireCluster();
-                yield switch (CommandSpec.lower(request.get(1))) {
-                    case "countkeysinslot", "getkeysinslot" -> keyspace.slotPlan(request);
-                    default -> new Plan.Answer(ClusterCommands.answer(request, topology(), role));
-                };
-            }
-            default -> new Plan.Answer(answer(name, session, request));
-        };
-    }
-
-    private Reply answer(String name, ClientSession session, List<Bytes> request)
-            throws RefusedException {
-        return switch (name) {
-            case "ping" ->
-                    session.isOnlySubscriber()
-                            ? Reply.list(
-                                    Reply.text("pong"),
-                                    new Reply.Bulk(
-                                            request.size() > 1 ? request.get(1) : Bytes.EMPTY))
-                            : ping(request);
-            case "time" -> time();
-            case "echo" -> new Reply.Bulk(request.get(1));
-            case "hello" -> session.hello(request);
-            case "reset" -> {
-                clients.pubSub().leave(session.subscriber());
-                yield session.reset();
-            }
-            case "select" -> select(request.get(1));
-            case "auth" -> session.auth(request);
-            case "debug" -> throw RefusedException.because("ERR DEBUG command not allowed.");
-            case "asking" -> {
-                requireCluster();
-                yield Reply.OK;
-            }
-            case "readonly", "readwrite" -> {
-                requireCluster();
-                session.readOnly(name.equals("readonly"));
-                yield Reply.OK;
-            }
-            case "command" -> tableCommands.answer(request);
-            case "config" -> configCommands.answer(request);
-            case "slowlog" -> slowLogCommands.answer(request);
-            default -> throw new IllegalStateException("unknown command: " + name);
-        };
-    }
-
-    private static Reply time() {
-        Instant now = Instant.now();
-        return Reply.list(
-                Reply.text(Long.toString(now.getEpochSecond())),
-                Reply.text(Long.toString(now.getNano() / 1_000)));
-    }
-
-    private static Reply ping(List<Bytes> request) throws RefusedException {
-        if (request.size() > 2) {
-            throw RefusedException.arity("ping");
-        }
-        return request.size() == 1 ? new Reply.Simple("PONG") : new Reply.Bulk(request.get(1));
-    }
-
-    private void requireCluster() throws RefusedException {
-        if (role == ListenerRole.PLAIN) {
-            throw RefusedException.because("ERR This instance has cluster support disabled");
-        }
-    }
-
-    private Reply select(Bytes database) throws RefusedException {
-        if (!database.equals(Bytes.utf8("0"))) {
-            throw RefusedException.because(
-                    role == ListenerRole.PLAIN
-                            ? "ERR DB index is out of range"
-                            : "ERR SELECT is not allowed in cluster mode");
-        }
-        return Reply.OK;
-    }
-
-    private Plan info(List<Bytes> request) {
+    Plan info(List<Bytes> request) {
         List<String> sections = request.stream().skip(1).limit(64).map(CommandSpec::lower).toList();
         if (!serverInfo.wantsKeyspace(sections)) {
             return new Plan.Answer(serverInfo.render(sections, clients.counters(), topology(), 0));
@@ -389,7 +271,7 @@ public final class CommandDispatcher {
     /// The topology in Redis's terms, recomputed for each new view. Views are immutable and
     /// compared by identity, because comparing their contents would cost as much as recomputing.
     @SuppressWarnings("ReferenceEquality")
-    private Topology topology() {
+    Topology topology() {
         ClusterView view = cluster.view();
         Topology known = topology;
         if (known.view() != view) {

@@ -1,10 +1,10 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,79 +13,54 @@ import org.jspecify.annotations.Nullable;
 /// Table of all supported commands: the only source for the arity check, key extraction, the
 /// `COMMAND` replies and the compatibility page.
 final class CommandTable {
-    /// Subcommands of Redis, also those that are refused here, so that its rules for users are
-    /// valid.
-    private static final Map<String, List<String>> SUBCOMMANDS =
-            Map.ofEntries(
-                    subcommands(
-                            "acl",
-                            "cat deluser dryrun genpass getuser help list load log save setuser"
-                                    + " users whoami"),
-                    subcommands(
-                            "client",
-                            "caching getname getredir help id info kill list no-evict no-touch"
-                                    + " pause reply setinfo setname tracking trackinginfo unblock"
-                                    + " unpause"),
-                    subcommands(
-                            "cluster",
-                            "addslots addslotsrange bumpepoch count-failure-reports"
-                                    + " countkeysinslot delslots delslotsrange failover flushslots"
-                                    + " forget getkeysinslot help info keyslot links meet myid"
-                                    + " myshardid nodes replicas replicate reset saveconfig"
-                                    + " set-config-epoch setslot shards slaves slots"),
-                    subcommands("command", "count docs getkeys getkeysandflags help info list"),
-                    subcommands("config", "get help resetstat rewrite set"),
-                    subcommands("object", "encoding freq help idletime refcount"),
-                    subcommands("pubsub", "channels help numpat numsub shardchannels shardnumsub"),
-                    subcommands("script", "debug exists flush help kill load"),
-                    subcommands("slowlog", "get help len reset"),
-                    subcommands("xgroup", "create createconsumer delconsumer destroy help setid"),
-                    subcommands("xinfo", "consumers groups help stream"));
+    static final CommandTable ALL = new CommandTable();
 
-    private final Map<String, CommandSpec> byName = new LinkedHashMap<>();
+    private static final int NAME_BYTES_MAX = 32;
 
-    CommandTable() {
-        DataRequests.COMMANDS.forEach(this::add);
+    private final Map<String, CommandDefinition<CommandPlanner>> byName = new LinkedHashMap<>();
+
+    private CommandTable() {
+        for (CommandSpec spec : DataRequests.COMMANDS) {
+            add(new CommandDefinition<>(spec, call -> call.server().data().plan(call)));
+        }
         KeyTransfer.COMMANDS.forEach(this::add);
         Transaction.COMMANDS.forEach(this::add);
-        ScriptingCommands.ALL.forEach(this::add);
-        PubSubCommands.ALL.forEach(this::add);
-        ServerCommandSpecs.ALL.forEach(this::add);
+        ScriptingCommands.COMMANDS.forEach(this::add);
+        PubSubCommands.COMMANDS.forEach(this::add);
+        ServerCommands.COMMANDS.forEach(this::add);
     }
 
     /// All commands, those with keys first.
     List<CommandSpec> all() {
-        return new ArrayList<>(byName.values());
+        return byName.values().stream().map(CommandDefinition::spec).toList();
     }
 
     /// Finds a command by its name, in any case; null if there is none.
     @Nullable CommandSpec find(Bytes name) {
-        return name.length() > 32 ? null : byName.get(CommandSpec.lower(name));
+        var command = definition(name);
+        return command == null ? null : command.spec();
     }
 
-    private static Map.Entry<String, List<String>> subcommands(String command, String names) {
-        return Map.entry(command, List.of(names.split(" ", -1)));
-    }
-
-    /// The subcommands of a command, given in lower case; empty if it has none.
-    static List<String> subcommands(String command) {
-        return SUBCOMMANDS.getOrDefault(command, List.of());
+    private @Nullable CommandDefinition<CommandPlanner> definition(Bytes name) {
+        return name.length() > NAME_BYTES_MAX ? null : byName.get(CommandSpec.lower(name));
     }
 
     /// The command of a request, whose number of arguments is verified.
-    CommandSpec check(List<Bytes> request) throws RefusedException {
-        CommandSpec spec = find(request.getFirst());
-        if (spec == null) {
+    CommandDefinition<CommandPlanner> check(List<Bytes> request) throws RefusedException {
+        var command = definition(request.getFirst());
+        if (command == null) {
             throw RefusedException.because(unknown(request));
         }
+        CommandSpec spec = command.spec();
         if (!spec.fits(request.size())) {
             throw RefusedException.arity(spec.name());
         }
-        return spec;
+        return command;
     }
 
-    private void add(CommandSpec spec) {
-        if (byName.put(spec.name(), spec) != null) {
+    private void add(CommandDefinition<CommandPlanner> command) {
+        CommandSpec spec = command.spec();
+        if (byName.put(spec.name(), command) != null) {
             throw new IllegalStateException("duplicate command: " + spec.name());
         }
     }

@@ -1,9 +1,11 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -150,19 +152,21 @@ final class DumpedStream {
         for (Bytes command : commands) {
             List<Bytes> words = new ArrayList<>(decode(command));
             CommandSpec spec = words.isEmpty() ? null : DataRequests.find(words.getFirst());
-            if (spec == null || !writesStream(spec) || spec.firstKey() > words.size()) {
+            if (spec == null
+                    || !writesStream(spec)
+                    || spec.keySpec().fixed().first() > words.size()) {
                 throw DumpedValue.badFormat();
             }
-            words.add(spec.firstKey(), key);
+            words.add(spec.keySpec().fixed().first(), key);
             requests.add(words);
         }
         return requests;
     }
 
     private static boolean writesStream(CommandSpec spec) {
-        return spec.group().equals("stream")
-                && spec.flags().contains("write")
-                && spec.firstKey() > 0;
+        return spec.group() == CommandGroup.STREAM
+                && spec.has(CommandFlag.WRITE)
+                && spec.keySpec().fixed().first() > 0;
     }
 
     private static List<Bytes> decode(Bytes command) throws RefusedException {

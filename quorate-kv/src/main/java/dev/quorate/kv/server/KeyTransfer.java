@@ -1,14 +1,21 @@
 package dev.quorate.kv.server;
 
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
+import dev.quorate.kv.request.InTransaction;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -21,12 +28,28 @@ import org.jspecify.annotations.Nullable;
 /// Executes commands that take a value out of its slot: `DUMP`, `RESTORE`, and `RENAME` and `COPY`
 /// between slots for clients that do not know about slots. Cluster clients use the first two.
 final class KeyTransfer {
-    static final List<CommandSpec> COMMANDS =
-            List.of(
-                    spec("dump", 2, "readonly", "Answers the value of a key as bytes for RESTORE."),
-                    spec("restore", -4, "write denyoom", "Creates a key from the answer to DUMP."));
+    private static final CommandFamily<CommandPlanner> GENERIC =
+            new CommandFamily<>(CommandGroup.GENERIC);
 
-    private static final List<String> BETWEEN_KEYS = List.of("rename", "renamenx", "copy");
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
+            List.of(
+                    GENERIC.read("dump", 2)
+                            .key(1)
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc(
+                                    "2.6.0",
+                                    "O(N)",
+                                    "Answers the value of a key as bytes for RESTORE.")
+                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .runs(call -> call.server().keyTransfer().planDump(call.request())),
+                    GENERIC.write("restore", -4, DENYOOM)
+                            .key(1)
+                            .inTransaction(InTransaction.REFUSED)
+                            .alsoIn(AclCategory.DANGEROUS)
+                            .doc("2.6.0", "O(N)", "Creates a key from the answer to DUMP.")
+                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .runs(call -> call.server().keyTransfer().planRestore(call.request())));
 
     /// A dump and its key are arguments of one request.
     private static final int DUMP_BYTES_MAX =
@@ -39,70 +62,44 @@ final class KeyTransfer {
 
     private final ShardRoute route;
     private final DataRequests requests;
-    private final ListenerRole role;
 
-    KeyTransfer(ShardRoute route, int valueBytesMax, ListenerRole role) {
+    KeyTransfer(ShardRoute route, int valueBytesMax) {
         this.route = route;
         this.requests = new DataRequests(valueBytesMax);
-        this.role = role;
-    }
-
-    private static CommandSpec spec(String name, int arity, String flags, String summary) {
-        return new CommandSpec(
-                name,
-                arity,
-                List.of(flags.split(" ", -1)),
-                1,
-                1,
-                1,
-                "generic",
-                "2.6.0",
-                "O(N)",
-                summary,
-                "In a format of Quorate, with at most 3 MiB.");
-    }
-
-    /// Whether this class executes a request.
-    boolean appliesTo(CommandSpec spec, List<Bytes> request) {
-        return COMMANDS.contains(spec)
-                || (BETWEEN_KEYS.contains(spec.name())
-                        && role == ListenerRole.PLAIN
-                        && slotOf(request.get(1)) != slotOf(request.get(2)));
     }
 
     private static int slotOf(Bytes key) {
         return KeySlot.of(key.toByteArray());
     }
 
-    /// Plans a request to which [#appliesTo] applies.
-    Plan plan(CommandSpec spec, List<Bytes> request) throws RefusedException {
-        DataRequests.checkLengths(spec.keys(request));
+    private Plan planDump(List<Bytes> request) throws RefusedException {
+        DataRequests.checkLengths(request.subList(1, 2));
+        return blocking(() -> dump(request.get(1)), Limits.ANSWER_BYTES_MAX, true);
+    }
+
+    private Plan planRestore(List<Bytes> request) throws RefusedException {
         Bytes key = request.get(1);
-        return switch (spec.name()) {
-            case "dump" -> blocking(() -> dump(key), Limits.ANSWER_BYTES_MAX, true);
-            case "restore" -> {
-                DumpedValue value = DumpedValue.decode(request.get(3));
-                Options options = Options.parse(request);
-                yield blocking(
-                        () ->
-                                create(key, value, options.expiry(), options.replaces())
-                                        ? Reply.OK
-                                        : busy(),
-                        ANSWER_BYTES,
-                        false);
-            }
-            case "copy" -> {
-                boolean replaces = replacesCopy(request);
-                yield blocking(() -> copy(key, request.get(2), replaces), ANSWER_BYTES, false);
-            }
-            default -> {
-                boolean replaces = spec.name().equals("rename");
-                yield blocking(
-                        () -> rename(key, request.get(2), replaces),
-                        Limits.ANSWER_BYTES_MAX,
-                        false);
-            }
-        };
+        DataRequests.checkLengths(List.of(key));
+        DumpedValue value = DumpedValue.decode(request.get(3));
+        Options options = Options.parse(request);
+        return blocking(
+                () -> create(key, value, options.expiry(), options.replaces()) ? Reply.OK : busy(),
+                ANSWER_BYTES,
+                false);
+    }
+
+    /// Plans a `COPY` between slots.
+    Plan planCopy(List<Bytes> request) throws RefusedException {
+        boolean replaces = replacesCopy(request);
+        return blocking(() -> copy(request.get(1), request.get(2), replaces), ANSWER_BYTES, false);
+    }
+
+    /// Plans a `RENAME` or `RENAMENX` between slots.
+    Plan planRename(List<Bytes> request, boolean replaces) {
+        return blocking(
+                () -> rename(request.get(1), request.get(2), replaces),
+                Limits.ANSWER_BYTES_MAX,
+                false);
     }
 
     private static Reply busy() {

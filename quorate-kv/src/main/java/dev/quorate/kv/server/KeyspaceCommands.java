@@ -42,34 +42,34 @@ final class KeyspaceCommands {
         this.role = role;
     }
 
-    Plan plan(String name, List<Bytes> request) throws RefusedException {
-        return switch (name) {
-            case "dbsize" -> new Plan.Exclusive(this::size, ANSWER_BYTES, true);
-            case "scan" -> scan(request);
-            case "keys" -> {
-                Bytes pattern = ScanOptions.pattern(request.get(1));
-                yield new Plan.Exclusive(
-                        () -> keys(scope.get().groups(), pattern, _ -> true, Long.MAX_VALUE),
-                        Limits.ANSWER_BYTES_MAX,
-                        true);
-            }
-            case "randomkey" -> new Plan.Exclusive(this::random, Limits.KEY_BYTES_MAX, true);
-            case "flushdb", "flushall" -> {
-                String mode = request.size() == 2 ? CommandSpec.lower(request.get(1)) : "sync";
-                if (request.size() > 2 || !(mode.equals("sync") || mode.equals("async"))) {
-                    throw RefusedException.syntax();
-                }
-                if (role == ListenerRole.REPLICA) {
-                    throw RefusedException.because(
-                            "READONLY You can't write against a read only replica.");
-                }
-                yield new Plan.Exclusive(this::clear, ANSWER_BYTES, false);
-            }
-            default -> throw new IllegalStateException("unknown command: " + name);
-        };
+    Plan planSize() {
+        return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
     }
 
-    private Plan scan(List<Bytes> request) throws RefusedException {
+    Plan planKeys(List<Bytes> request) throws RefusedException {
+        Bytes pattern = ScanOptions.pattern(request.get(1));
+        return new Plan.Exclusive(
+                () -> keys(scope.get().groups(), pattern, _ -> true, Long.MAX_VALUE),
+                Limits.ANSWER_BYTES_MAX,
+                true);
+    }
+
+    Plan planRandom() {
+        return new Plan.Exclusive(this::random, Limits.KEY_BYTES_MAX, true);
+    }
+
+    Plan planFlush(List<Bytes> request) throws RefusedException {
+        String mode = request.size() == 2 ? CommandSpec.lower(request.get(1)) : "sync";
+        if (request.size() > 2 || !(mode.equals("sync") || mode.equals("async"))) {
+            throw RefusedException.syntax();
+        }
+        if (role == ListenerRole.REPLICA) {
+            throw RefusedException.because("READONLY You can't write against a read only replica.");
+        }
+        return new Plan.Exclusive(this::clear, ANSWER_BYTES, false);
+    }
+
+    Plan scan(List<Bytes> request) throws RefusedException {
         ScanCursor cursor = ScanCursor.parse(request.get(1));
         ScanOptions options = ScanOptions.parse(request.subList(2, request.size()), false);
         return new Plan.Exclusive(

@@ -1,5 +1,6 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
@@ -43,7 +44,8 @@ record KeyspaceEvents(String text) {
     void visit(Change change, Receiver receiver) {
         boolean hasAll = text.startsWith("A");
         for (String event : change.content().toUtf8().split(",", -1)) {
-            if (!hasAll && text.indexOf(kind(event)) < 0) {
+            KeyEvent known = KeyEvent.named(event);
+            if (!hasAll && (known == null || text.indexOf(known.letter()) < 0)) {
                 continue;
             }
             Bytes name = Bytes.utf8(event);
@@ -61,21 +63,5 @@ record KeyspaceEvents(String text) {
         byte[] joined = Arrays.copyOf(start, start.length + name.length());
         name.asBuffer().get(joined, start.length, name.length());
         return Bytes.wrap(joined);
-    }
-
-    private static char kind(String event) {
-        return switch (event) {
-            case "expired" -> 'x';
-            case "del", "expire", "persist", "rename_from", "rename_to", "copy_to" -> 'g';
-            case "set", "append", "incrby", "incrbyfloat", "setrange", "setbit" -> '$';
-            default ->
-                    switch (event.charAt(0)) {
-                        case 'h' -> 'h';
-                        case 's' -> 's';
-                        case 'z' -> 'z';
-                        case 'x' -> 't';
-                        default -> 'l';
-                    };
-        };
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Limits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,14 @@ sealed interface Plan {
         }
     }
 
+    /// A write or query of the group of a slot.
+    static OnShard of(int slot, KvWrite.Step step) {
+        return switch (step) {
+            case KvWrite.Step.Change(KvWrite write) -> new Write(slot, write);
+            case KvWrite.Step.Ask(KvQuery query) -> new Read(slot, query);
+        };
+    }
+
     /// Upper bound of the answer's size, in bytes.
     ///
     /// @param valueBytesMax size of the largest allowed value
@@ -66,12 +75,7 @@ sealed interface Plan {
             case Write(int slot, KvWrite.Transaction transaction) -> {
                 long bytes = number;
                 for (KvWrite.Step step : transaction.steps()) {
-                    OnShard part =
-                            switch (step) {
-                                case KvWrite.Step.Change(KvWrite write) -> new Write(slot, write);
-                                case KvWrite.Step.Ask(KvQuery query) -> new Read(slot, query);
-                            };
-                    bytes += part.answerBytesMax(valueBytesMax);
+                    bytes += of(slot, step).answerBytesMax(valueBytesMax);
                 }
                 yield Math.min(Limits.ANSWER_BYTES_MAX, bytes);
             }
@@ -110,22 +114,12 @@ sealed interface Plan {
 
     private static long answerBytesMax(DataCall call, long valueBytesMax) {
         boolean hasCount = call.words().size() > 2;
-        return switch (call.words().getFirst().toUtf8()) {
-            case "sort", "sort_ro", "zunion", "zinter", "zdiff" -> Limits.ANSWER_BYTES_MAX;
-            case "lrange", "smembers", "sinter", "sunion", "sdiff", "srandmember", "hrandfield" ->
-                    Limits.ANSWER_BYTES_MAX;
-            case "zrange", "zrangebyscore", "zrangebylex", "zrandmember" -> Limits.ANSWER_BYTES_MAX;
-            case "zrevrange", "zrevrangebyscore", "zrevrangebylex" -> Limits.ANSWER_BYTES_MAX;
-            case "lmpop", "zmpop", "blmpop", "bzmpop" -> Limits.ANSWER_BYTES_MAX;
-            case "lpop", "rpop", "spop", "zpopmin", "zpopmax" ->
-                    hasCount ? Limits.ANSWER_BYTES_MAX : valueBytesMax;
-            case "lindex", "lmove", "rpoplpush", "lpos", "blmove", "brpoplpush" -> valueBytesMax;
-            case "blpop", "brpop", "bzpopmin", "bzpopmax" -> valueBytesMax;
-            case "xrange", "xrevrange", "xread", "xreadgroup", "xpending" ->
-                    Limits.ANSWER_BYTES_MAX;
-            case "xclaim", "xautoclaim", "xinfo" -> Limits.ANSWER_BYTES_MAX;
-            case "sscan", "zscan" -> 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax;
-            default -> 64L * call.words().size();
+        return switch (DataRequests.specOf(call).dispatch().reply()) {
+            case NUMBERS -> 64L * call.words().size();
+            case ONE_VALUE -> valueBytesMax;
+            case ONE_OR_COUNT -> hasCount ? Limits.ANSWER_BYTES_MAX : valueBytesMax;
+            case PAGE -> 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax;
+            case MANY_VALUES -> Limits.ANSWER_BYTES_MAX;
         };
     }
 }

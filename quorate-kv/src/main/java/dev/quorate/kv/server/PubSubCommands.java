@@ -1,137 +1,140 @@
 package dev.quorate.kv.server;
 
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.kv.server.CommandPlanner.replying;
+
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.ChannelUse;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
+import dev.quorate.kv.request.InTransaction;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.server.CommandPlanner.Call;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Executes the commands about messages.
 final class PubSubCommands {
-    static final List<CommandSpec> ALL =
+    private static final CommandFamily<CommandPlanner> PUBSUB =
+            new CommandFamily<>(CommandGroup.PUBSUB);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
             List.of(
-                    spec("psubscribe", -2, 0, "2.0.0", "Subscribes to channels by patterns.", ""),
-                    DataRequests.PUBLISH,
-                    spec(
-                            "pubsub",
-                            -2,
-                            0,
-                            "2.8.0",
-                            "Tells about subscriptions.",
-                            "CHANNELS, NUMSUB, NUMPAT, SHARDCHANNELS, SHARDNUMSUB; of this node."),
-                    spec("punsubscribe", -1, 0, "2.0.0", "Ends subscriptions by patterns.", ""),
-                    spec("ssubscribe", -2, 1, "7.0.0", "Subscribes to shard channels.", ""),
-                    spec("subscribe", -2, 0, "2.0.0", "Subscribes to channels.", ""),
-                    spec("sunsubscribe", -1, 1, "7.0.0", "Ends subscriptions.", ""),
-                    spec("unsubscribe", -1, 0, "2.0.0", "Ends subscriptions.", ""));
+                    PUBSUB.command("psubscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .channels(ChannelUse.PATTERNS)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Subscribes to channels by patterns.")
+                            .runs(call -> call.server().pubSub().subscribe(call, Topic.PATTERN)),
+                    PUBSUB.command("pubsub", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .subcommands("channels help numpat numsub shardchannels shardnumsub")
+                            .doc("2.8.0", "O(N)", "Tells about subscriptions.")
+                            .differs(
+                                    "CHANNELS, NUMSUB, NUMPAT, SHARDCHANNELS, SHARDNUMSUB; of this"
+                                            + " node.")
+                            .runs(
+                                    replying(call ->
+                                            call.server().pubSub().describe(call.request()))),
+                    PUBSUB.command("punsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Ends subscriptions by patterns.")
+                            .runs(call -> call.server().pubSub().unsubscribe(call, Topic.PATTERN)),
+                    PUBSUB.command("ssubscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .keys(1, -1)
+                            .channels(ChannelUse.ALL)
+                            .forSubscribers()
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc("7.0.0", "O(N)", "Subscribes to shard channels.")
+                            .runs(call ->
+                                    call.server().pubSub().subscribe(call, Topic.SHARD_CHANNEL)),
+                    PUBSUB.command("subscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .channels(ChannelUse.ALL)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Subscribes to channels.")
+                            .runs(call -> call.server().pubSub().subscribe(call, Topic.CHANNEL)),
+                    PUBSUB.command("sunsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .keys(1, -1)
+                            .forSubscribers()
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc("7.0.0", "O(N)", "Ends subscriptions.")
+                            .runs(call ->
+                                    call.server().pubSub().unsubscribe(call, Topic.SHARD_CHANNEL)),
+                    PUBSUB.command("unsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Ends subscriptions.")
+                            .runs(call -> call.server().pubSub().unsubscribe(call, Topic.CHANNEL)));
 
     private static final long CONFIRMATION_BYTES = 64;
 
     private final ClientRegistry clients;
     private final PubSub pubSub;
     private final ShardRoute route;
-    private final int valueBytesMax;
 
-    PubSubCommands(ClientRegistry clients, ShardRoute route, int valueBytesMax) {
+    PubSubCommands(ClientRegistry clients, ShardRoute route) {
         this.clients = clients;
         this.pubSub = clients.pubSub();
         this.route = route;
-        this.valueBytesMax = valueBytesMax;
     }
 
-    private static CommandSpec spec(
-            String name, int arity, int firstKey, String since, String summary, String difference) {
-        return new CommandSpec(
-                name,
-                arity,
-                List.of("pubsub", "noscript", "loading", "stale"),
-                firstKey,
-                -firstKey,
-                firstKey,
-                "pubsub",
-                since,
-                "O(N)",
-                summary,
-                difference);
-    }
-
-    /// Plans a command. Changes of subscriptions are confirmed by messages, not by an answer.
-    Plan plan(CommandSpec spec, ClientSession session, List<Bytes> request)
-            throws RefusedException {
-        return switch (spec.name()) {
-            case "publish" -> publish(KeySlot.of(request.get(1).toByteArray()), false, request);
-            case "spublish" -> publish(DataRequests.slotOf(spec.keys(request)), true, request);
-            case "pubsub" -> new Plan.Answer(describe(request));
-            default -> change(spec, session, request);
-        };
-    }
-
-    private Plan publish(int slot, boolean isSharded, List<Bytes> request) throws RefusedException {
-        Topic topic = isSharded ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
-        DataCall message = message(slot, isSharded ? "spublish" : "publish", request);
+    /// Plans a message. A shard channel counts as a key.
+    Plan publish(CommandSpec spec, DataCall message) {
+        Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
         return new Plan.Split(
-                List.of(new Plan.Write(slot, new KvWrite.Call(message))),
-                _ -> new Reply.Int(pubSub.receivers(topic, request.get(1))));
+                List.of(new Plan.Write(message.slot(), new KvWrite.Call(message))),
+                _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
     }
 
-    private DataCall message(int slot, String name, List<Bytes> request) throws RefusedException {
-        new DataRequests(valueBytesMax).checkValues(request);
-        DataRequests.checkChannels(List.of(request.get(1)));
-        List<Bytes> words = new ArrayList<>(request);
-        words.set(0, Bytes.utf8(name));
-        return new DataCall(slot, words, valueBytesMax);
-    }
-
-    /// A `PUBLISH` for a transaction.
-    DataCall message(List<Bytes> request) throws RefusedException {
-        return message(KeySlot.of(request.get(1).toByteArray()), "publish", request);
-    }
-
-    private Plan change(CommandSpec spec, ClientSession session, List<Bytes> request)
-            throws RefusedException {
-        List<Bytes> names = List.copyOf(request.subList(1, request.size()));
+    private static List<Bytes> names(Call call) throws RefusedException {
+        List<Bytes> names = List.copyOf(call.request().subList(1, call.request().size()));
         DataRequests.checkChannels(names);
+        return names;
+    }
+
+    /// Changes of subscriptions are confirmed by messages, not by a reply.
+    private Plan subscribe(Call call, Topic topic) throws RefusedException {
+        List<Bytes> names = names(call);
+        ClientSession session = call.session();
         Subscriber subscriber = session.subscriber();
-        for (Topic topic : Topic.values()) {
-            if (topic.subscribe().equals(spec.name())) {
-                Reply moved =
-                        topic == Topic.SHARD_CHANNEL
-                                ? route.redirection(DataRequests.slotOf(names))
-                                : null;
-                if (moved != null) {
-                    return new Plan.Answer(moved);
-                }
-                session.silence();
-                return new Plan.Exclusive(
-                        () ->
-                                pubSub.subscribe(subscriber, topic, names)
-                                        .thenApply(_ -> {
-                                            // its rights may have changed meanwhile
-                                            clients.checkRights(session);
-                                            return Reply.OK;
-                                        }),
-                        CONFIRMATION_BYTES,
-                        true);
-            }
-            if (topic.unsubscribe().equals(spec.name())) {
-                session.silence();
-                return new Plan.Exclusive(
-                        () -> {
-                            pubSub.unsubscribe(subscriber, topic, names);
-                            return CompletableFuture.completedFuture(Reply.OK);
-                        },
-                        CONFIRMATION_BYTES,
-                        true);
-            }
+        Reply moved =
+                topic == Topic.SHARD_CHANNEL ? route.redirection(DataRequests.slotOf(names)) : null;
+        if (moved != null) {
+            return new Plan.Answer(moved);
         }
-        throw new IllegalStateException("unknown command: " + spec.name());
+        session.silence();
+        return new Plan.Exclusive(
+                () ->
+                        pubSub.subscribe(subscriber, topic, names)
+                                .thenApply(_ -> {
+                                    // its rights may have changed meanwhile
+                                    clients.checkRights(session);
+                                    return Reply.OK;
+                                }),
+                CONFIRMATION_BYTES,
+                true);
+    }
+
+    private Plan unsubscribe(Call call, Topic topic) throws RefusedException {
+        List<Bytes> names = names(call);
+        Subscriber subscriber = call.session().subscriber();
+        call.session().silence();
+        return new Plan.Exclusive(
+                () -> {
+                    pubSub.unsubscribe(subscriber, topic, names);
+                    return CompletableFuture.completedFuture(Reply.OK);
+                },
+                CONFIRMATION_BYTES,
+                true);
     }
 
     /// `PUBSUB …`.

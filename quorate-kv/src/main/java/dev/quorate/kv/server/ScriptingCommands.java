@@ -1,13 +1,24 @@
 package dev.quorate.kv.server;
 
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.SKIP_MONITOR;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.kv.server.CommandPlanner.replying;
+
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.server.CommandPlanner.Call;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
@@ -16,27 +27,52 @@ import java.util.function.Supplier;
 
 /// `EVAL`, `SCRIPT` and their variants.
 final class ScriptingCommands {
-    private static final String EVAL_DIFFERENCE = "See [scripts](#scripts).";
-    private static final String SHA_DIFFERENCE =
-            EVAL_DIFFERENCE + " Each node knows the scripts that its own clients have sent.";
+    private static final CommandFamily<CommandPlanner> SCRIPTING =
+            new CommandFamily<>(CommandGroup.SCRIPTING);
 
-    static final List<CommandSpec> ALL =
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
             List.of(
-                    spec("eval", -3, "2.6.0", "Runs a script.", EVAL_DIFFERENCE),
-                    spec("eval_ro", -3, "7.0.0", "Runs a script that only reads.", EVAL_DIFFERENCE),
-                    spec("evalsha", -3, "2.6.0", "Runs a known script.", SHA_DIFFERENCE),
-                    spec(
-                            "evalsha_ro",
-                            -3,
-                            "7.0.0",
-                            "Runs a known script that only reads.",
-                            SHA_DIFFERENCE),
-                    spec(
-                            "script",
-                            -2,
-                            "2.6.0",
-                            "Manages the known scripts.",
-                            "LOAD, EXISTS, FLUSH, KILL. " + SHA_DIFFERENCE));
+                    SCRIPTING
+                            .command("eval", -3, NOSCRIPT, STALE, SKIP_MONITOR)
+                            .countedKeys(2)
+                            .doc("2.6.0", "O(N)", "Runs a script.")
+                            .differs("See [scripts](#scripts).")
+                            .runs(eval(/* isNamed= */ false)),
+                    SCRIPTING
+                            .read("eval_ro", -3, NOSCRIPT, STALE, SKIP_MONITOR)
+                            .countedKeys(2)
+                            .notIn(AclCategory.READ)
+                            .doc("7.0.0", "O(N)", "Runs a script that only reads.")
+                            .differs("See [scripts](#scripts).")
+                            .runs(eval(/* isNamed= */ false)),
+                    SCRIPTING
+                            .command("evalsha", -3, NOSCRIPT, STALE, SKIP_MONITOR)
+                            .countedKeys(2)
+                            .doc("2.6.0", "O(N)", "Runs a known script.")
+                            .differs(
+                                    "See [scripts](#scripts). Each node knows the scripts that its"
+                                            + " own clients have sent.")
+                            .runs(eval(/* isNamed= */ true)),
+                    SCRIPTING
+                            .read("evalsha_ro", -3, NOSCRIPT, STALE, SKIP_MONITOR)
+                            .countedKeys(2)
+                            .notIn(AclCategory.READ)
+                            .doc("7.0.0", "O(N)", "Runs a known script that only reads.")
+                            .differs(
+                                    "See [scripts](#scripts). Each node knows the scripts that its"
+                                            + " own clients have sent.")
+                            .runs(eval(/* isNamed= */ true)),
+                    SCRIPTING
+                            .command("script", -2, NOSCRIPT, STALE, SKIP_MONITOR)
+                            .subcommands("debug exists flush help kill load")
+                            .doc("2.6.0", "O(N)", "Manages the known scripts.")
+                            .differs(
+                                    "LOAD, EXISTS, FLUSH, KILL. See [scripts](#scripts). Each node"
+                                            + " knows the scripts that its own clients have sent.")
+                            .runs(
+                                    replying(call ->
+                                            call.server().scripting().script(call.request()))));
 
     private final ScriptCache scripts;
     private final Supplier<KeyspaceScope> scope;
@@ -49,35 +85,13 @@ final class ScriptingCommands {
         this.valueBytesMax = valueBytesMax;
     }
 
-    private static CommandSpec spec(
-            String name, int arity, String since, String summary, String difference) {
-        String flags = "noscript stale skip_monitor";
-        if (!name.equals("script")) {
-            flags += name.endsWith("_ro") ? " readonly movablekeys" : " movablekeys";
-        }
-        return new CommandSpec(
-                name,
-                arity,
-                List.of(flags.split(" ", -1)),
-                0,
-                0,
-                0,
-                "scripting",
-                since,
-                "O(N)",
-                summary,
-                difference);
+    private static CommandPlanner eval(boolean isNamed) {
+        return call -> call.server().scripting().run(call, isNamed);
     }
 
-    /// @param permissions see [ScriptCall#permissions]
-    Plan plan(String name, List<Bytes> request, Bytes permissions) throws RefusedException {
-        return name.equals("script")
-                ? new Plan.Answer(script(request))
-                : run(name.endsWith("_ro"), name.startsWith("evalsha"), request, permissions);
-    }
-
-    private Plan run(boolean onlyReads, boolean isNamed, List<Bytes> request, Bytes permissions)
-            throws RefusedException {
+    private Plan run(Call client, boolean isNamed) throws RefusedException {
+        List<Bytes> request = client.request();
+        Bytes permissions = client.server().permissions(client.session());
         long count = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
         if (count < 0 || count > request.size() - 3) {
             throw RefusedException.because(
@@ -97,7 +111,7 @@ final class ScriptingCommands {
         }
         List<Bytes> arguments = request.subList(firstArgument, request.size());
         ScriptCall call = new ScriptCall(slot, script, keys, arguments, valueBytesMax, permissions);
-        return onlyReads
+        return client.spec().has(CommandFlag.READONLY)
                 ? new Plan.Read(slot, new KvQuery.RunScript(call))
                 : new Plan.Write(slot, new KvWrite.RunScript(call));
     }

@@ -72,7 +72,7 @@ final class ShardRoute {
 
     /// @param times receives where the time went, if that was more than a millisecond
     CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times) {
-        Bytes command = WriteCodec.encode(write);
+        Bytes command = WriteCodec.encode(write, cluster.version());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(

@@ -141,14 +141,8 @@ public final class SlowLog {
 
     /// Replaces passwords, and all values of settings, because some are passwords in Redis.
     private static List<Bytes> redact(List<Bytes> request) {
-        String command = CommandSpec.lower(request.getFirst());
-        int shown =
-                switch (command) {
-                    case "auth" -> 1;
-                    case "hello" -> 2;
-                    case "acl", "config" -> 3;
-                    default -> request.size();
-                };
+        CommandSpec spec = CommandTable.ALL.find(request.getFirst());
+        int shown = spec == null ? request.size() : spec.access().secretsFrom();
         List<Bytes> redacted = new ArrayList<>(request);
         for (int i = shown; i < redacted.size(); i++) {
             redacted.set(i, REDACTED);

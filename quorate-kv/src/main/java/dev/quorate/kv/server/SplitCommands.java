@@ -1,14 +1,15 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.command.KvQuery;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Divides commands with several keys among vShards, for clients that do not know about slots.
@@ -18,63 +19,40 @@ import java.util.TreeMap;
 final class SplitCommands {
     private SplitCommands() {}
 
-    /// Whether a command may be divided: not `MSETNX`, which sets either all keys or none.
-    static boolean applyTo(String command) {
-        return switch (command) {
-            case "mget", "mset", "del", "unlink", "exists", "touch" -> true;
-            default -> false;
-        };
+    /// Makes the reply from those of the parts.
+    interface Join {
+        /// @param positions for each part, the numbers of its keys in the request
+        Reply of(List<List<Integer>> positions, List<Reply> replies);
     }
 
-    /// Plans a command for which [#applyTo] holds.
-    static Plan plan(String command, List<Bytes> keys, List<Bytes> request)
+    /// Plans a command whose arguments are keys, each with the same number of values.
+    static Plan plan(DataRequests requests, CommandSpec spec, List<Bytes> request, Join join)
             throws RefusedException {
-        if (command.equals("mset") && request.size() % 2 == 0) {
-            throw RefusedException.arity(command);
+        int step = spec.keySpec().fixed().step();
+        if ((request.size() - 1) % step != 0) {
+            throw RefusedException.arity(spec.name());
         }
+        List<Bytes> keys = spec.keys(request);
         TreeMap<Integer, List<Integer>> positions = new TreeMap<>();
         for (int i = 0; i < keys.size(); i++) {
             int vshard = KeySlot.vshardOf(keys.get(i).toByteArray()).value();
             positions.computeIfAbsent(vshard, _ -> new ArrayList<>()).add(i);
         }
         List<Plan.OnShard> parts = new ArrayList<>();
-        positions.forEach((vshard, own) -> {
-            List<Bytes> ownKeys = own.stream().map(keys::get).toList();
-            parts.add(part(command, vshard * KeySlot.PER_VSHARD, own, ownKeys, request));
-        });
+        for (Map.Entry<Integer, List<Integer>> own : positions.entrySet()) {
+            List<Bytes> words = new ArrayList<>(request.subList(0, 1));
+            for (int key : own.getValue()) {
+                words.addAll(request.subList(1 + key * step, 1 + (key + 1) * step));
+            }
+            parts.add(Plan.of(own.getKey() * KeySlot.PER_VSHARD, requests.step(spec, words)));
+        }
         if (parts.size() == 1) {
             return parts.getFirst();
         }
-        return switch (command) {
-            case "mget" ->
-                    new Plan.Split(
-                            parts,
-                            replies ->
-                                    values(keys.size(), List.copyOf(positions.values()), replies));
-            case "mset" -> new Plan.Split(parts, _ -> Reply.OK);
-            default -> new Plan.Split(parts, SplitCommands::sum);
-        };
+        return new Plan.Split(parts, replies -> join.of(List.copyOf(positions.values()), replies));
     }
 
-    private static Plan.OnShard part(
-            String command, int slot, List<Integer> own, List<Bytes> keys, List<Bytes> request) {
-        return switch (command) {
-            case "mget" -> new Plan.Read(slot, new KvQuery.GetMany(keys));
-            case "exists", "touch" -> new Plan.Read(slot, new KvQuery.Exists(keys));
-            case "mset" -> {
-                List<Bytes> keysAndValues = new ArrayList<>();
-                for (int position : own) {
-                    keysAndValues.add(request.get(1 + 2 * position));
-                    keysAndValues.add(request.get(2 + 2 * position));
-                }
-                yield new Plan.Write(
-                        slot, new KvWrite.SetMany(keysAndValues, KvWrite.Condition.ALWAYS));
-            }
-            default -> new Plan.Write(slot, new KvWrite.Delete(keys));
-        };
-    }
-
-    private static Reply sum(List<Reply> replies) {
+    static Reply sum(List<Reply> replies) {
         long sum = 0;
         for (Reply reply : replies) {
             sum += reply instanceof Reply.Int(long count) ? count : 0;
@@ -83,7 +61,8 @@ final class SplitCommands {
     }
 
     /// Puts the values of all parts into the order of the request.
-    private static Reply values(int count, List<List<Integer>> positions, List<Reply> replies) {
+    static Reply values(List<List<Integer>> positions, List<Reply> replies) {
+        int count = positions.stream().mapToInt(List::size).sum();
         List<Reply> values = new ArrayList<>(Collections.nCopies(count, Reply.NIL));
         for (int part = 0; part < replies.size(); part++) {
             if (replies.get(part) instanceof Reply.Sequence(List<Reply> own)) {

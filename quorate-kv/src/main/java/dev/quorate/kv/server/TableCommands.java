@@ -2,7 +2,9 @@ package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AclCategory;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
@@ -47,7 +49,11 @@ final class TableCommands {
             wanted =
                     switch (CommandSpec.lower(filter.get(1))) {
                         case "module" -> _ -> false;
-                        case "aclcat" -> spec -> spec.categories().contains(value);
+                        case "aclcat" ->
+                                spec ->
+                                        spec.access()
+                                                .categories()
+                                                .contains(AclCategory.named(value));
                         case "pattern" -> spec -> pattern.matches(Bytes.utf8(spec.name()));
                         default -> throw RefusedException.syntax();
                     };
@@ -73,50 +79,25 @@ final class TableCommands {
             return Reply.NIL;
         }
         List<Reply> flags = new ArrayList<>();
-        spec.flags().forEach(flag -> flags.add(new Reply.Simple(flag)));
+        spec.flags().forEach(flag -> flags.add(new Reply.Simple(flag.text())));
         List<Reply> categories = new ArrayList<>();
-        spec.categories().forEach(one -> categories.add(new Reply.Simple("@" + one)));
+        spec.access()
+                .categories()
+                .forEach(one -> categories.add(new Reply.Simple("@" + one.text())));
         List<Reply> tips = new ArrayList<>();
-        tips(spec.name()).forEach(tip -> tips.add(Reply.text(tip)));
+        spec.doc().tips().forEach(tip -> tips.add(Reply.text(tip.text())));
+        KeySpec.Range keys = spec.keySpec().fixed();
         return Reply.list(
                 Reply.text(spec.name()),
                 new Reply.Int(spec.arity()),
                 new Reply.Sequence(flags),
-                new Reply.Int(spec.firstKey()),
-                new Reply.Int(spec.lastKey()),
-                new Reply.Int(spec.step()),
+                new Reply.Int(keys.first()),
+                new Reply.Int(keys.last()),
+                new Reply.Int(keys.step()),
                 new Reply.Sequence(categories),
                 new Reply.Sequence(tips),
                 Reply.list(),
                 Reply.list());
-    }
-
-    /// Tells cluster clients to which nodes to send a command, and how to join the answers.
-    ///
-    /// @see <a href="https://redis.io/docs/latest/develop/reference/command-tips/">Redis command
-    ///   tips</a>
-    private static List<String> tips(String command) {
-        return switch (command) {
-            case "dbsize" -> List.of("request_policy:all_shards", "response_policy:agg_sum");
-            case "keys" -> List.of("request_policy:all_shards", "nondeterministic_output_order");
-            case "flushdb", "flushall", "ping" ->
-                    List.of("request_policy:all_shards", "response_policy:all_succeeded");
-            case "del", "exists", "touch", "unlink" ->
-                    List.of("request_policy:multi_shard", "response_policy:agg_sum");
-            case "mget" -> List.of("request_policy:multi_shard");
-            case "mset" -> List.of("request_policy:multi_shard", "response_policy:all_succeeded");
-            case "randomkey" ->
-                    List.of(
-                            "request_policy:all_shards",
-                            "response_policy:special",
-                            "nondeterministic_output");
-            case "scan" ->
-                    List.of(
-                            "nondeterministic_output",
-                            "request_policy:special",
-                            "response_policy:special");
-            default -> List.of();
-        };
     }
 
     private Reply docs(List<Bytes> names) {
@@ -127,13 +108,13 @@ final class TableCommands {
                 docs.add(
                         Reply.map(
                                 Reply.text("summary"),
-                                Reply.text(spec.summary()),
+                                Reply.text(spec.doc().summary()),
                                 Reply.text("since"),
-                                Reply.text(spec.since()),
+                                Reply.text(spec.doc().redisVersion()),
                                 Reply.text("group"),
-                                Reply.text(spec.group()),
+                                Reply.text(spec.group().text()),
                                 Reply.text("complexity"),
-                                Reply.text(spec.complexity())));
+                                Reply.text(spec.doc().complexity())));
             }
         }
         return new Reply.Dictionary(docs);
@@ -150,7 +131,7 @@ final class TableCommands {
         if (!spec.fits(request.size())) {
             throw RefusedException.because("ERR Invalid number of arguments specified for command");
         }
-        if (spec.firstKey() == 0) {
+        if (!spec.hasKeys()) {
             throw RefusedException.because("ERR The command has no key arguments");
         }
         List<Reply> keys = new ArrayList<>();

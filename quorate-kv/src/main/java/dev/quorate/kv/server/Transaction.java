@@ -1,49 +1,82 @@
 package dev.quorate.kv.server;
 
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.InTransaction;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.server.CommandPlanner.Call;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. All keys must
 /// be in one slot, because the transaction is one entry in the log of a group. Changed by the
 /// client's event loop only, which waits for the answer to `WATCH`.
 final class Transaction {
-    static final List<CommandSpec> COMMANDS =
+    private static final CommandFamily<CommandPlanner> TRANSACTIONS =
+            new CommandFamily<>(CommandGroup.TRANSACTIONS);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
             List.of(
-                    spec("discard", 1, 0, "2.0.0", "Forgets the commands since MULTI.", ""),
-                    spec(
-                            "exec",
-                            1,
-                            0,
-                            "1.2.0",
-                            "Executes the commands since MULTI as one.",
-                            "All keys must be in one slot, also of clients without cluster"
-                                    + " support."),
-                    spec(
-                            "multi",
-                            1,
-                            0,
-                            "1.2.0",
-                            "Begins a transaction.",
-                            "Up to 1 MiB of commands with keys."),
-                    spec("unwatch", 1, 0, "2.2.0", "Forgets the watched keys.", ""),
-                    spec(
-                            "watch",
-                            -2,
-                            1,
-                            "2.2.0",
-                            "Lets the next EXEC fail if one of these keys changes.",
-                            "A key that has its earlier value and expiry again counts as"
-                                    + " unchanged."));
+                    TRANSACTIONS
+                            .command("discard", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc("2.0.0", "O(N)", "Forgets the commands since MULTI.")
+                            .runs(call -> call.transaction().discard(call.server().memory())),
+                    TRANSACTIONS
+                            .command("exec", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .alsoIn(AclCategory.SLOW)
+                            .notIn(AclCategory.FAST)
+                            .doc("1.2.0", "O(N)", "Executes the commands since MULTI as one.")
+                            .differs(
+                                    "All keys must be in one slot, also of clients without cluster"
+                                            + " support.")
+                            .runs(call -> call.transaction().execute(call)),
+                    TRANSACTIONS
+                            .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc("1.2.0", "O(N)", "Begins a transaction.")
+                            .differs("Up to 1 MiB of commands with keys.")
+                            .runs(call -> call.transaction().begin()),
+                    TRANSACTIONS
+                            .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .doc("2.2.0", "O(N)", "Forgets the watched keys.")
+                            .runs(call -> call.transaction().unwatch(call.server().memory())),
+                    TRANSACTIONS
+                            .command("watch", -2, NOSCRIPT, LOADING, STALE, FAST)
+                            .keys(1, -1)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc(
+                                    "2.2.0",
+                                    "O(N)",
+                                    "Lets the next EXEC fail if one of these keys changes.")
+                            .differs(
+                                    "A key that has its earlier value and expiry again counts as"
+                                            + " unchanged.")
+                            .runs(call -> call.transaction().watch(call)));
 
     /// Largest total size of the arguments of a transaction.
     private static final long BYTES_MAX = 1 << 20;
@@ -51,8 +84,8 @@ final class Transaction {
     private static final Reply QUEUED = new Reply.Simple("QUEUED");
     private static final int NO_SLOT = -1;
 
-    private final List<Step> steps = new ArrayList<>();
-    private final List<Watched> watched = new ArrayList<>();
+    private final List<Queued> steps = new ArrayList<>();
+    private final Map<List<Bytes>, Watched> watched = new LinkedHashMap<>();
     private int slot = NO_SLOT;
     private int watchedSlot = NO_SLOT;
 
@@ -60,24 +93,11 @@ final class Transaction {
     private int channelSlot = NO_SLOT;
 
     private long bytes;
+    private long watchedBytes;
     private boolean isOpen;
     private boolean isAborted;
 
-    private static CommandSpec spec(
-            String name, int arity, int firstKey, String since, String summary, String difference) {
-        return new CommandSpec(
-                name,
-                arity,
-                List.of("noscript", "loading", "stale", "fast"),
-                firstKey,
-                -firstKey,
-                firstKey,
-                "transactions",
-                since,
-                "O(N)",
-                summary,
-                difference);
-    }
+    private record Queued(Call call, Step step) {}
 
     boolean isOpen() {
         return isOpen;
@@ -98,53 +118,61 @@ final class Transaction {
         steps.clear();
     }
 
-    /// Adds a command.
-    ///
-    /// @param argumentBytes total size of its arguments
-    /// @param memory of all clients; the transaction counts until it ends
-    Plan add(Plan command, long argumentBytes, ClientMemory memory) throws RefusedException {
+    /// Adds a command. A message is sent by the group of the keys, whatever its channel.
+    Plan add(Call call, Plan command) throws RefusedException {
         Plan.OnShard one = onShard(command);
-        if (slot != NO_SLOT && slot != one.slot()) {
+        boolean hasKeys = call.spec().hasKeys();
+        if (hasKeys && slot != NO_SLOT && slot != one.slot()) {
             throw crossSlot();
         }
-        Step step =
-                switch (one) {
-                    case Plan.Write(_, KvWrite write) -> new Step.Change(write);
-                    case Plan.Read(_, KvQuery query) -> new Step.Ask(query);
-                };
-        add(step, argumentBytes, memory);
-        slot = one.slot();
-        return new Plan.Answer(QUEUED);
-    }
-
-    /// Adds a `PUBLISH`. The message is sent by the group of the keys, whatever its channel.
-    Plan publish(DataCall message, long argumentBytes, ClientMemory memory)
-            throws RefusedException {
-        add(new Step.Change(new KvWrite.Call(message)), argumentBytes, memory);
-        channelSlot = message.slot();
-        return new Plan.Answer(QUEUED);
-    }
-
-    private void add(Step step, long argumentBytes, ClientMemory memory) throws RefusedException {
-        if (bytes + argumentBytes > BYTES_MAX || memory.isShort()) {
-            throw RefusedException.because(
-                    bytes + argumentBytes > BYTES_MAX
-                            ? "ERR the transaction exceeds " + BYTES_MAX + " bytes"
-                            : "ERR there is too little memory for the transaction; try again"
-                                    + " later");
-        }
+        bytes += reserve(call, bytes, BYTES_MAX, "the transaction");
         if (!isAborted) {
-            steps.add(step);
+            steps.add(
+                    new Queued(
+                            call,
+                            switch (one) {
+                                case Plan.Write(_, KvWrite write) -> new Step.Change(write);
+                                case Plan.Read(_, KvQuery query) -> new Step.Ask(query);
+                            }));
         }
-        memory.adjust(argumentBytes);
-        bytes += argumentBytes;
+        if (hasKeys) {
+            slot = one.slot();
+        } else {
+            channelSlot = one.slot();
+        }
+        return new Plan.Answer(QUEUED);
     }
 
-    /// A step as a part of the entry in a slot's group.
-    private static Step inSlot(int target, Step step) {
-        return step instanceof Step.Change(KvWrite.Call(DataCall(_, List<Bytes> words, int max)))
-                ? new Step.Change(new KvWrite.Call(new DataCall(target, words, max)))
-                : step;
+    /// Counts a request towards the memory of all clients, until the transaction ends.
+    ///
+    /// @return its size
+    private static long reserve(Call call, long bytesBefore, long bytesMax, String what)
+            throws RefusedException {
+        long size = call.request().stream().mapToLong(Bytes::length).sum();
+        ClientMemory memory = call.server().memory();
+        if (bytesBefore + size > bytesMax) {
+            throw RefusedException.because("ERR " + what + " exceeds " + bytesMax + " bytes");
+        }
+        if (memory.isShort()) {
+            throw RefusedException.because(
+                    "ERR there is too little memory for the transaction; try again later");
+        }
+        memory.adjust(size);
+        return size;
+    }
+
+    /// A step as a part of the entry in a slot's group. Scripts get the rules that the user has
+    /// now.
+    private static Step current(Step step, int target, Bytes permissions) {
+        return switch (step) {
+            case Step.Change(KvWrite.Call(DataCall(_, List<Bytes> words, int max))) ->
+                    new Step.Change(new KvWrite.Call(new DataCall(target, words, max)));
+            case Step.Change(KvWrite.RunScript(ScriptCall script)) ->
+                    new Step.Change(new KvWrite.RunScript(script.with(permissions)));
+            case Step.Ask(KvQuery.RunScript(ScriptCall script)) ->
+                    new Step.Ask(new KvQuery.RunScript(script.with(permissions)));
+            default -> step;
+        };
     }
 
     private static Plan.OnShard onShard(Plan command) throws RefusedException {
@@ -155,7 +183,7 @@ final class Transaction {
     }
 
     /// `EXEC`.
-    Plan execute(ClientMemory memory) throws RefusedException {
+    Plan execute(Call exec) throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
         }
@@ -163,10 +191,9 @@ final class Transaction {
         int keySlot = slot == NO_SLOT ? watchedSlot : slot;
         int target = keySlot == NO_SLOT ? channelSlot : keySlot;
         boolean crosses = watchedSlot != NO_SLOT && slot != NO_SLOT && watchedSlot != slot;
-        KvWrite.Transaction transaction =
-                new KvWrite.Transaction(
-                        watched, steps.stream().map(step -> inSlot(target, step)).toList());
-        end(memory);
+        List<Watched> seen = List.copyOf(watched.values());
+        List<Queued> queued = List.copyOf(steps);
+        end(exec.server().memory());
         if (wasAborted) {
             throw RefusedException.because(
                     "EXECABORT Transaction discarded because of previous errors.");
@@ -174,9 +201,58 @@ final class Transaction {
         if (crosses) {
             throw crossSlot();
         }
-        return transaction.steps().isEmpty()
-                ? new Plan.Answer(Reply.list())
-                : new Plan.Write(target, transaction);
+        return planAllowed(exec, target, seen, queued);
+    }
+
+    /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
+    /// error, and the others are executed.
+    private static Plan planAllowed(Call exec, int target, List<Watched> seen, List<Queued> queued)
+            throws RefusedException {
+        Bytes permissions = exec.server().permissions(exec.session());
+        List<Step> allowed = new ArrayList<>();
+        SortedMap<Integer, Reply> denied = new TreeMap<>();
+        for (int i = 0; i < queued.size(); i++) {
+            Call call = queued.get(i).call();
+            try {
+                exec.server().clients().users().check(exec.session(), call.spec(), call.request());
+                allowed.add(current(queued.get(i).step(), target, permissions));
+            } catch (RefusedException refused) {
+                denied.put(i, noLongerAllowed(refused));
+            }
+        }
+        if (allowed.isEmpty()) {
+            return new Plan.Answer(withErrors(Reply.list(), denied));
+        }
+        Plan.Write write = new Plan.Write(target, new KvWrite.Transaction(seen, allowed));
+        return denied.isEmpty()
+                ? write
+                : new Plan.Split(List.of(write), replies -> withErrors(replies.getFirst(), denied));
+    }
+
+    private static Reply noLongerAllowed(RefusedException refused) throws RefusedException {
+        RefusedException.Denial denial = refused.denial();
+        String action =
+                switch (denial == null ? RefusedException.Reason.AUTH : denial.reason()) {
+                    case AUTH -> throw refused;
+                    case COMMAND -> "execute the command or subcommand";
+                    case KEY -> "touch the specified keys";
+                    case CHANNEL -> "access one of the channels used as arguments";
+                };
+        return new Reply.Failure(
+                "NOPERM ACLs rules changed between the moment the transaction was accumulated and"
+                    + " the EXEC call. This command is no longer allowed for the following reason:"
+                    + " no permission to "
+                        + action);
+    }
+
+    /// Inserts errors, by position, among the replies of the executed commands.
+    private static Reply withErrors(Reply executed, SortedMap<Integer, Reply> errors) {
+        if (!(executed instanceof Reply.Sequence(List<Reply> replies))) {
+            return executed;
+        }
+        List<Reply> all = new ArrayList<>(replies);
+        errors.forEach(all::add);
+        return new Reply.Sequence(all);
     }
 
     /// `DISCARD`.
@@ -190,7 +266,8 @@ final class Transaction {
 
     /// Forgets everything, also when the client disconnects.
     void end(ClientMemory memory) {
-        memory.release(bytes);
+        memory.release(bytes + watchedBytes);
+        watchedBytes = 0;
         bytes = 0;
         steps.clear();
         watched.clear();
@@ -202,13 +279,22 @@ final class Transaction {
     }
 
     /// `WATCH`.
-    Plan watch(int slotOfKeys, List<Bytes> keys, ShardRoute route) throws RefusedException {
+    Plan watch(Call call) throws RefusedException {
+        List<Bytes> keys = call.spec().keys(call.request());
+        int slotOfKeys = DataRequests.slotOf(keys);
+        ShardRoute route = call.server().route();
         if (isOpen) {
             throw RefusedException.because("ERR WATCH inside MULTI is not allowed");
         }
         if (watchedSlot != NO_SLOT && watchedSlot != slotOfKeys) {
             throw crossSlot();
         }
+        // a client may watch the same keys again and again; the first fingerprint counts
+        if (watched.containsKey(keys)) {
+            return new Plan.Answer(Reply.OK);
+        }
+        watchedBytes +=
+                reserve(call, watchedBytes, Limits.COMMAND_BYTES_MAX, "the list of watched keys");
         watchedSlot = slotOfKeys;
         return new Plan.Exclusive(() -> fingerprint(slotOfKeys, keys, route), 64, true);
     }
@@ -218,7 +304,7 @@ final class Transaction {
         return route.read(slotOfKeys, new KvQuery.Fingerprint(keys), /* allowReplica= */ false)
                 .thenApply(reply -> {
                     if (reply instanceof Reply.Bulk(Bytes fingerprint)) {
-                        watched.add(new Watched(keys, fingerprint));
+                        watched.put(keys, new Watched(keys, fingerprint));
                         return Reply.OK;
                     }
                     return reply;
@@ -226,9 +312,8 @@ final class Transaction {
     }
 
     /// `UNWATCH`.
-    Plan unwatch() {
-        watched.clear();
-        watchedSlot = NO_SLOT;
+    Plan unwatch(ClientMemory memory) {
+        end(memory);
         return new Plan.Answer(Reply.OK);
     }
 

@@ -1,11 +1,14 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.kv.request.AccessRules;
+import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.RefusedException.Reason;
+import dev.quorate.kv.request.RuleText;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +97,7 @@ final class Users {
     /// @throws RefusedException if it is wrong, or there is no such user
     void logIn(String name, Bytes password, ClientSession client) throws RefusedException {
         AccessRules rules = users.get(name);
-        if (rules == null || !rules.accepts(password.toUtf8())) {
+        if (rules == null || !rules.accepts(password)) {
             log.add(new RefusedException.Denial(Reason.AUTH, "AUTH"), name, client);
             throw RefusedException.because(
                     "WRONGPASS invalid username-password pair or user is disabled.");
@@ -121,17 +124,17 @@ final class Users {
     /// @throws RefusedException if not
     void check(String name, CommandSpec spec, List<Bytes> request) throws RefusedException {
         AccessRules rules = users.get(name);
-        if (spec.flags().contains("no_auth")) {
+        if (spec.has(CommandFlag.NO_AUTH)) {
             return;
         }
         if (rules == null) {
             throw RefusedException.because("NOAUTH Authentication required.");
         }
         try {
-            rules.check(spec, request);
+            rules.check(spec, request, ClusterVersion.LATEST);
         } catch (RefusedException refused) {
             String subcommand = request.size() > 1 ? CommandSpec.lower(request.get(1)) : "";
-            boolean isNamed = CommandTable.subcommands(spec.name()).contains(subcommand);
+            boolean isNamed = spec.access().subcommands().containsKey(subcommand);
             throw isNamed ? withSubcommand(refused, spec.name(), subcommand) : refused;
         }
     }
@@ -201,7 +204,7 @@ final class Users {
                     throw RefusedException.because("ERR a rule of a user cannot contain spaces");
                 }
                 if (one.matches("(?s)[~%&].*")) {
-                    DataRequests.checkChannels(List.of(Bytes.utf8(one)));
+                    DataRequests.checkChannels(List.of(RuleText.bytes(one)));
                 }
             }
             changed = changed.with(rule);

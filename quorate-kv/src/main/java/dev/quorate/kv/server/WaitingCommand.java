@@ -4,6 +4,8 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.Blocking;
+import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.StreamReading;
@@ -60,22 +62,25 @@ final class WaitingCommand {
         this.startNanos = route.scheduler().nanos();
     }
 
-    /// Plans a command with the flag `blocking`.
+    /// Plans a command, which may be one that waits.
     ///
     /// @param plan executes it without waiting
     static Plan plan(CommandSpec spec, List<Bytes> request, Plan.OnShard plan, ShardRoute route)
             throws RefusedException {
+        if (!spec.has(CommandFlag.BLOCKING)) {
+            return plan;
+        }
         DataCall call =
                 switch (plan) {
                     case Plan.Write(_, KvWrite.Call(DataCall write)) -> write;
                     case Plan.Read(_, KvQuery.Call(DataCall read)) -> read;
                     default -> throw new IllegalStateException("a command that cannot wait");
                 };
-        StreamReading reading = spec.group().equals("stream") ? StreamReading.parse(request) : null;
+        StreamReading reading = spec.reading(request);
         if (reading != null && !reading.waits()) {
             return plan;
         }
-        boolean isFirst = spec.flags().contains("movablekeys");
+        boolean isFirst = spec.dispatch().blocking() == Blocking.ON_COUNTED_KEYS;
         long nanos =
                 reading == null
                         ? timeoutNanos(isFirst ? request.get(1) : request.getLast())
@@ -122,7 +127,7 @@ final class WaitingCommand {
     private void attempt(DataCall attempted) {
         if (!answer.isDone()) {
             CompletableFuture<Reply> asked =
-                    spec.flags().contains("readonly")
+                    spec.has(CommandFlag.READONLY)
                             ? route.read(slot, new KvQuery.Call(attempted), false)
                             : route.write(slot, new KvWrite.Call(attempted));
             var _ = asked.thenAccept(reply -> attempted(attempted, reply));
@@ -164,7 +169,8 @@ final class WaitingCommand {
                         slot,
                         new KvQuery.Call(awaited()),
                         Duration.ofNanos(Math.min(left, QUERY.toNanos())));
-        var _ = answer.whenComplete((_, _) -> ready.cancel(false));
+        // unlike a callback for each query, this leaves nothing behind in an answer that is far off
+        var _ = CompletableFuture.anyOf(answer, ready).whenComplete((_, _) -> ready.cancel(false));
         var _ = ready.thenAccept(reply -> awaited(reply));
     }
 
@@ -206,12 +212,12 @@ final class WaitingCommand {
 
     /// The command for one of its keys only: others may have values of another type by now.
     private DataCall forKey(Bytes key) {
-        boolean hasTarget = spec.lastKey() > 0;
+        boolean hasTarget = spec.dispatch().blocking() == Blocking.ON_SOURCE;
         if (hasTarget || reading != null) {
             return call;
         }
         List<Bytes> words = call.words();
-        boolean isCounted = spec.flags().contains("movablekeys");
+        boolean isCounted = spec.dispatch().blocking() == Blocking.ON_COUNTED_KEYS;
         List<Bytes> changed = new ArrayList<>(words.subList(0, isCounted ? 2 : 1));
         if (isCounted) {
             changed.add(Bytes.utf8("1"));

@@ -92,9 +92,9 @@ final class BitFields {
     private record Operation(String name, Field field, long operand, Overflow overflow) {}
 
     /// `BITFIELD key [GET type offset | [OVERFLOW …] SET type offset value | …]`.
-    Reply execute(Words words, int valueBytesMax, long now) {
+    Reply execute(Words words, boolean mayWrite, int valueBytesMax, long now) {
         Bytes key = words.next();
-        boolean mayWrite = words.name().equals("bitfield");
+
         List<Operation> operations = new ArrayList<>();
         Overflow overflow = Overflow.WRAP;
         long length = 0;
@@ -115,7 +115,7 @@ final class BitFields {
             throw new RefusedWrite("ERR BITFIELD_RO only supports the GET subcommand");
         }
         if (length > valueBytesMax) {
-            throw new RefusedWrite(INVALID_OFFSET);
+            throw new LimitExceeded(INVALID_OFFSET);
         }
         Cell old = elements.find(key, Cell.STRING, now);
         byte[] value = old == null ? new byte[0] : old.value().toByteArray();

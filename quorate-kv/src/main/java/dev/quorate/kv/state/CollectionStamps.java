@@ -13,14 +13,14 @@ final class CollectionStamps {
 
     /// The first of some consecutive stamps.
     ///
-    /// @throws RefusedWrite if there are too many
+    /// @throws LimitExceeded if there are too many
     long next(long micros, int count) {
         int first = micros == createdMicros ? created : 0;
         if (first + count > 1 << SHIFT) {
-            throw new RefusedWrite(
-                    "ERR a transaction or script may create at most %d collections; sorted sets"
-                                    .formatted(1 << SHIFT)
-                            + " count twice");
+            throw new LimitExceeded(
+                    "ERR a transaction or script may create at most "
+                            + (1 << SHIFT)
+                            + " collections; sorted sets count twice");
         }
         createdMicros = micros;
         created = first + count;

@@ -56,9 +56,9 @@ final class CombinedScores {
     }
 
     /// Reads the words from the number of keys on, and answers the members by score.
-    List<Scored> combine(Words words, long now) {
+    List<Scored> combine(SetOperation operation, boolean isStored, Words words, long now) {
         List<Bytes> from = words.counted();
-        boolean isDifference = words.name().startsWith("zdiff");
+        boolean isDifference = operation == SetOperation.DIFFERENCE;
         List<Double> weights = new ArrayList<>();
         Aggregate aggregate = Aggregate.SUM;
         withScores = false;
@@ -76,7 +76,7 @@ final class CombinedScores {
                             case "max" -> Aggregate.MAX;
                             default -> throw Words.syntax();
                         };
-            } else if (!words.name().endsWith("store") && words.has("withscores")) {
+            } else if (!isStored && words.has("withscores")) {
                 withScores = true;
             } else {
                 throw Words.syntax();
@@ -90,7 +90,7 @@ final class CombinedScores {
         Map<Bytes, Double> found = new TreeMap<>(Bytes::compareUnsigned);
         if (isDifference) {
             subtract(sources, found);
-        } else if (words.name().startsWith("zinter")) {
+        } else if (operation == SetOperation.INTERSECTION) {
             intersect(sources, aggregate, found);
         } else {
             unite(sources, aggregate, found);

@@ -40,8 +40,18 @@ final class Elements {
     /// Refuses to write more elements than one command may.
     static void checkMoved(long count) {
         if (count > MOVED_MAX) {
-            throw new RefusedWrite(
+            throw new LimitExceeded(
                     "ERR this command can move or store at most " + MOVED_MAX + " elements");
+        }
+    }
+
+    /// Called for each element that a command removes. Beyond [#MOVED_MAX], the limits of the entry
+    /// bound its time and memory.
+    ///
+    /// @param count elements so far
+    void checkTaken(long count) {
+        if (count > MOVED_MAX && keys.semantics().honoursCounts()) {
+            keys.work().check();
         }
     }
 
@@ -63,7 +73,7 @@ final class Elements {
             items.add(item);
             bytes += Reply.HEADER_BYTES + item.length();
             if (bytes > MOVED_BYTES_MAX || items.size() > 16 * MOVED_MAX) {
-                throw new RefusedWrite("ERR reply exceeds " + MOVED_BYTES_MAX + " bytes");
+                throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
             }
             return true;
         }
@@ -72,7 +82,7 @@ final class Elements {
         boolean addMoved(Bytes item) {
             checkMoved(items.size() + 1L);
             if (bytes + Reply.HEADER_BYTES + item.length() > MOVED_BYTES_MAX) {
-                throw new RefusedWrite(
+                throw new LimitExceeded(
                         "ERR this command can move or store at most " + MOVED_BYTES_MAX + " bytes");
             }
             return add(item);

@@ -29,6 +29,11 @@ final class FieldChanges {
         return change != null ? change.orElse(null) : engine.get(row);
     }
 
+    /// Discards the change of a row.
+    void forget(Bytes row) {
+        rows.remove(row);
+    }
+
     /// The changes were written, or are discarded.
     void clear() {
         rows.clear();

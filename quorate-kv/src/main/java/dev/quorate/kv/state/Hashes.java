@@ -4,6 +4,7 @@ import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// Executes commands on hashes. Each field has its own row, so that it costs the same in a large
 /// hash as in a small one.
 final class Hashes {
-    private static final Reply TOO_LARGE =
-            new Reply.Failure("ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes");
 
     private final Keyspace keys;
 
@@ -24,6 +23,7 @@ final class Hashes {
     }
 
     Reply set(KvWrite.HashSet set, long now) {
+        keys.emits(KeyEvent.HSET);
         Cell old = keys.live(set.key(), now);
         if (old != null && !old.isHash()) {
             return Writes.WRONG_TYPE;
@@ -44,6 +44,7 @@ final class Hashes {
     }
 
     Reply delete(Bytes key, List<Bytes> names, long now) {
+        keys.emits(KeyEvent.HDEL);
         Cell hash = keys.live(key, now);
         if (hash == null || !hash.isHash()) {
             return hash == null ? new Reply.Int(0) : Writes.WRONG_TYPE;
@@ -64,6 +65,7 @@ final class Hashes {
     }
 
     Reply increment(KvWrite.HashIncrement increment, long now) {
+        keys.emits(KeyEvent.HINCRBY);
         Cell old = keys.live(increment.key(), now);
         if (old != null && !old.isHash()) {
             return Writes.WRONG_TYPE;
@@ -98,7 +100,7 @@ final class Hashes {
             Bytes value = hash == null ? null : keys.field(query.key(), hash, name);
             bytes += value == null ? 0 : value.length();
             if (bytes > Limits.ANSWER_BYTES_MAX) {
-                return TOO_LARGE;
+                throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
             }
             values.add(
                     switch (query.form()) {
@@ -122,7 +124,7 @@ final class Hashes {
         }
         List<Reply> found = new ArrayList<>();
         if (hash != null && !collect(key, hash, form, found)) {
-            return TOO_LARGE;
+            throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
         }
         return form == KvQuery.HashForm.ALL
                 ? new Reply.Dictionary(found)

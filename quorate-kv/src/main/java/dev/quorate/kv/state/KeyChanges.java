@@ -2,13 +2,15 @@ package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.KeyChange;
 import dev.quorate.kv.command.KvQuery;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.service.Change;
 import dev.quorate.service.ChangeHistory;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's keys, their events, and messages. They become visible when their
@@ -20,7 +22,7 @@ final class KeyChanges {
     private Recent changes = new Recent(0, BYTES_MAX);
     private Recent events = new Recent(0, BYTES_MAX);
     private Recent messages = new Recent(0, ChangeHistory.BYTES_MAX);
-    private @Nullable KvWrite cause;
+    private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
     private long index;
     private long stampMicros;
 
@@ -34,6 +36,10 @@ final class KeyChanges {
 
         Recent(long appliedIndex, int bytesMax) {
             history = new ChangeHistory(appliedIndex, bytesMax);
+        }
+
+        void truncate(int size) {
+            unwritten.subList(size, unwritten.size()).clear();
         }
 
         void written(long writtenIndex) {
@@ -57,30 +63,52 @@ final class KeyChanges {
     void next(long entryIndex, long entryMicros) {
         index = entryIndex;
         stampMicros = entryMicros;
-        cause = null;
+        cause = _ -> List.of(KeyEvent.EXPIRED);
         valueBytes = 0;
     }
 
     /// The following changes are made by a command of the entry. Those before it are expired keys.
-    void causedBy(KvWrite write) {
-        cause = write;
+    void emits(Function<Bytes, List<KeyEvent>> eventsOfKey) {
+        cause = eventsOfKey;
+    }
+
+    /// The numbers of unwritten changes, events and messages at some moment.
+    record Position(int changes, int events, int messages) {}
+
+    Position position() {
+        return new Position(
+                changes.unwritten.size(), events.unwritten.size(), messages.unwritten.size());
+    }
+
+    /// Drops what the present entry has added since.
+    void rollBack(Position to) {
+        changes.truncate(to.changes());
+        events.truncate(to.events());
+        messages.truncate(to.messages());
     }
 
     void set(Bytes key, Cell cell) {
         boolean isReported = !cell.isCollection() && valueBytes <= BYTES_MAX;
         Bytes content = isReported ? KeyChange.set(cell.value()) : KeyChange.SET_LARGE;
         valueBytes += content.length();
-        add(key, content, cause == null ? "" : EventNames.of(cause, key));
+        add(key, content, cause.apply(key));
     }
 
     void removed(Bytes key) {
-        String names = cause == null ? "expired" : EventNames.ofRemoval(cause, key);
-        add(key, KeyChange.REMOVED, names);
+        List<KeyEvent> caused = cause.apply(key);
+        add(
+                key,
+                KeyChange.REMOVED,
+                (caused.isEmpty() ? KeyEvent.DEL : caused.getFirst()).ofRemoval());
     }
 
-    private void add(Bytes key, Bytes content, String names) {
+    private void add(Bytes key, Bytes content, List<KeyEvent> caused) {
         changes.unwritten.add(new Change(index, stampMicros, key, content));
-        if (!names.isEmpty()) {
+        if (!caused.isEmpty()) {
+            String names =
+                    caused.size() == 1
+                            ? caused.getFirst().text()
+                            : caused.stream().map(KeyEvent::text).collect(Collectors.joining(","));
             events.unwritten.add(new Change(index, stampMicros, key, Bytes.utf8(names)));
         }
     }

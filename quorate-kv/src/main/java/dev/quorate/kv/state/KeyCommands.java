@@ -1,7 +1,19 @@
 package dev.quorate.kv.state;
 
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.AcrossSlots;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.request.KeySpec;
+import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,6 +22,82 @@ import java.util.Set;
 
 /// Executes commands on keys of any type.
 final class KeyCommands {
+    private static final CommandFamily<CallHandler<KeyCommands>> GENERIC =
+            new CommandFamily<>(CommandGroup.GENERIC);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CallHandler<KeyCommands>>> COMMANDS =
+            List.of(
+                    GENERIC.write("copy", -3, DENYOOM)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.COPY)
+                            .since(V2)
+                            .emits(KeyEvent.COPY_TO)
+                            .doc("6.2.0", "O(N)", "Copies a key to another.")
+                            .differs(Differences.STORING)
+                            .runs(KeyCommands::copy),
+                    GENERIC.read("object", -3)
+                            .key(2)
+                            .subcommands("encoding freq help idletime refcount")
+                            .since(V2)
+                            .doc("2.2.3", "O(1)", "Tells how a key is stored.")
+                            .runs(KeyCommands::describe),
+                    GENERIC.write("rename", 3)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.RENAME)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
+                            .doc("1.0.0", "O(1)", "Gives a key another name.")
+                            .runs(on -> on.rename(/* onlyIfAbsent= */ false)),
+                    GENERIC.write("renamenx", 3, FAST)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.RENAME_IF_ABSENT)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
+                            .doc("1.0.0", "O(1)", "Gives a key another name that no key has.")
+                            .runs(on -> on.rename(/* onlyIfAbsent= */ true)),
+                    GENERIC.write("sort", -2, DENYOOM)
+                            .keys(new KeySpec.SourceAndStore())
+                            .reply(ReplySize.MANY_VALUES)
+                            .alsoIn(
+                                    AclCategory.DANGEROUS,
+                                    AclCategory.LIST,
+                                    AclCategory.SET,
+                                    AclCategory.SORTEDSET)
+                            .notIn(AclCategory.KEYSPACE)
+                            .categoriesBeforeV4(
+                                    AclCategory.KEYSPACE, AclCategory.SLOW, AclCategory.WRITE)
+                            .since(V2)
+                            .emits(KeyEvent.SORTSTORE)
+                            .doc(
+                                    "1.0.0",
+                                    "O(N*log(N))",
+                                    "Answers or stores the sorted elements of a list or a set.")
+                            .differs(
+                                    "As in a Redis Cluster, without GET and without BY for other"
+                                            + " keys.")
+                            .runs(on -> on.sort(/* mayStore= */ true)),
+                    GENERIC.read("sort_ro", -2)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .alsoIn(
+                                    AclCategory.DANGEROUS,
+                                    AclCategory.LIST,
+                                    AclCategory.SET,
+                                    AclCategory.SORTEDSET)
+                            .notIn(AclCategory.KEYSPACE)
+                            .categoriesBeforeV4(
+                                    AclCategory.KEYSPACE, AclCategory.READ, AclCategory.SLOW)
+                            .since(V2)
+                            .doc(
+                                    "7.0.0",
+                                    "O(N*log(N))",
+                                    "Answers the sorted elements of a list or a set.")
+                            .differs(
+                                    "As in a Redis Cluster, without GET and without BY for other"
+                                            + " keys.")
+                            .runs(on -> on.sort(/* mayStore= */ false)));
+
     private static final Reply ZERO = new Reply.Int(0);
     private static final Reply ONE = new Reply.Int(1);
 
@@ -19,25 +107,22 @@ final class KeyCommands {
     private static final int SMALL_COLLECTION = 128;
 
     private final Keyspace keys;
+    private final Words words;
+    private final long now;
     private final Sorting sorting;
 
-    KeyCommands(Keyspace keys) {
-        this.keys = keys;
-        this.sorting = new Sorting(keys);
+    KeyCommands(Invocation call) {
+        this.keys = call.keys();
+        this.words = call.words();
+        this.now = call.now();
+        this.sorting = new Sorting(call);
     }
 
-    Reply execute(Words words, long now) {
-        return switch (words.name()) {
-            case "rename", "renamenx" -> rename(words, now);
-            case "copy" -> copy(words, now);
-            case "sort", "sort_ro" -> sorting.execute(words, now);
-            case "object" -> describe(words, now);
-            default -> throw new IllegalStateException("unknown command: " + words.name());
-        };
+    private Reply sort(boolean mayStore) {
+        return sorting.execute(words, mayStore, now);
     }
 
-    private Reply rename(Words words, long now) {
-        boolean onlyIfAbsent = words.name().equals("renamenx");
+    private Reply rename(boolean onlyIfAbsent) {
         Bytes from = words.next();
         Bytes to = words.next();
         Cell cell = keys.live(from, now);
@@ -53,7 +138,7 @@ final class KeyCommands {
         return onlyIfAbsent ? ONE : Reply.OK;
     }
 
-    private Reply copy(Words words, long now) {
+    private Reply copy() {
         Bytes from = words.next();
         Bytes to = words.next();
         boolean replaces = false;
@@ -117,7 +202,7 @@ final class KeyCommands {
         });
     }
 
-    private Reply describe(Words words, long now) {
+    private Reply describe() {
         String subcommand = words.option();
         Cell cell = keys.live(words.next(), now);
         words.end();

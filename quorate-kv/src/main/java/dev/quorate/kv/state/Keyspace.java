@@ -1,10 +1,11 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.api.StateMachine.Remembered;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
@@ -13,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keys of a group: the rows of the engine, overlaid with the changes of the batch that is being
@@ -35,6 +38,7 @@ final class Keyspace {
     private final ReceivedShards received = new ReceivedShards();
     private WriteSet pending = new WriteSet();
     private Status status;
+    private Semantics semantics = Semantics.LATEST;
     private long lastWrite;
     private long writtenBytes;
 
@@ -64,6 +68,16 @@ final class Keyspace {
         this.firstExpiryMicros = seekExpiry(0);
         received.begin(remembered(), firstExpiryMicros);
         this.hasRemains = !remains(1).isEmpty();
+    }
+
+    /// Sets the rules for the next write or query.
+    void follow(Semantics rules) {
+        semantics = rules;
+    }
+
+    /// The rules of the present entry or query.
+    Semantics semantics() {
+        return semantics;
     }
 
     /// Counts what the present entry or query reads and writes.
@@ -168,9 +182,52 @@ final class Keyspace {
         return some.size() == max;
     }
 
-    /// The following changes are made by this command.
-    void causedBy(KvWrite write) {
-        changes.causedBy(write);
+    /// The following changes of keys have this event.
+    void emits(KeyEvent event) {
+        emits(_ -> List.of(event));
+    }
+
+    /// The same for events that depend on the key.
+    void emits(Function<Bytes, List<KeyEvent>> eventsOfKey) {
+        changes.emits(eventsOfKey);
+    }
+
+    /// Executes a write. If it exceeds a limit, its rows, events and messages are discarded; those
+    /// of earlier entries of the batch, and the removal of expired keys, remain.
+    Reply atomically(Supplier<Reply> write) {
+        Status statusBefore = status;
+        long expiryBefore = firstExpiryMicros;
+        boolean hadRemains = hasRemains;
+        KeyChanges.Position position = changes.position();
+        pending.setSavepoint();
+        try {
+            return write.get();
+        } catch (LimitExceeded limit) {
+            pending.rollBack().forEach(this::reread);
+            changes.rollBack(position);
+            status = statusBefore;
+            firstExpiryMicros = expiryBefore;
+            hasRemains = hadRemains;
+            throw limit;
+        } finally {
+            pending.releaseSavepoint();
+        }
+    }
+
+    /// Makes reads of a row agree with the unwritten changes again.
+    private void reread(Bytes row) {
+        Optional<Bytes> change = pending.rows().get(row);
+        if (Rows.isData(Rows.suffix(row))) {
+            if (change == null) {
+                changed.remove(Rows.keyOfData(row));
+            } else {
+                changed.put(Rows.keyOfData(row), change.map(Cell::decode));
+            }
+        } else if (change == null) {
+            fields.forget(row);
+        } else {
+            fields.set(row, change.orElse(null));
+        }
     }
 
     /// Sends a message to the subscribers of a channel.

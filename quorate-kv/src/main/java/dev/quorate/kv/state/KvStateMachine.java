@@ -4,6 +4,7 @@ import dev.quorate.api.GoneBack;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.QueryCodec;
@@ -170,11 +171,10 @@ public final class KvStateMachine implements ShardedStateMachine {
     private Reply execute(Command command) {
         if (WriteCodec.versionOf(command.command()) == WriteCodec.UNKNOWN) {
             throw new UnknownCommand(
-                    "the write in entry %d has version %d and opcode %d"
-                            .formatted(
-                                    command.index(),
-                                    command.command().at(0) & 0xff,
-                                    command.command().at(1) & 0xff));
+                    "the write in entry "
+                            + command.index()
+                            + " has "
+                            + WriteCodec.describe(command.command()));
         }
         KvWrite write;
         try {
@@ -182,7 +182,22 @@ public final class KvStateMachine implements ShardedStateMachine {
         } catch (MalformedBytes e) {
             return new Reply.Failure("ERR malformed command: " + e.getMessage());
         }
-        return writes.execute(write, command.stampMicros());
+        for (DataCall call : CommandCatalog.callsOf(write)) {
+            if (CommandCatalog.STORE.definition(call) == null) {
+                throw new UnknownCommand(
+                        "the write in entry "
+                                + command.index()
+                                + " has the command "
+                                + call.words().getFirst().toUtf8());
+            }
+        }
+        keys.follow(new Semantics(WriteCodec.semanticsOf(command.command())));
+        return writes.apply(write, command.stampMicros());
+    }
+
+    /// Steps that the last entry has left, if no query has followed it; see [Work].
+    long stepsLeft() {
+        return keys.work().left();
     }
 
     @Override
@@ -207,8 +222,11 @@ public final class KvStateMachine implements ShardedStateMachine {
                 return report;
             }
             boolean isScript = decoded instanceof KvQuery.RunScript;
+            keys.follow(Semantics.LATEST);
             keys.work().begin(isScript ? Work.STEPS_MAX : Long.MAX_VALUE);
             reply = queries.answer(decoded, logMicros, context.nowMicros());
+        } catch (LimitExceeded limit) {
+            reply = limit.reply();
         } catch (MalformedBytes e) {
             reply = new Reply.Failure("ERR malformed query: " + e.getMessage());
         }

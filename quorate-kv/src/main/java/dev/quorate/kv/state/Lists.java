@@ -1,6 +1,17 @@
 package dev.quorate.kv.state;
 
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.Blocking;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,67 +21,257 @@ import org.jspecify.annotations.Nullable;
 /// Executes commands on lists. Each element has its own row, named by its position, so that changes
 /// at both ends cost one row.
 final class Lists {
+    private static final boolean HEAD = true;
+    private static final boolean TAIL = false;
+
+    private static final CommandFamily<CallHandler<Lists>> LIST =
+            new CommandFamily<>(CommandGroup.LIST);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CallHandler<Lists>>> COMMANDS =
+            List.of(
+                    LIST.write("blmove", 6)
+                            .keys(1, 2)
+                            .blocks(Blocking.ON_SOURCE)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(Lists::moveEvent)
+                            .doc(
+                                    "6.2.0",
+                                    "O(1)",
+                                    "Moves an element of a list to another, or waits for one.")
+                            .runs(Lists::moveBetweenEnds),
+                    LIST.write("blmpop", -5)
+                            .countedKeys(2)
+                            .blocks(Blocking.ON_COUNTED_KEYS)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .emits((request, _) -> popEvent(Words.afterCounted(request, 2)))
+                            .doc(
+                                    "7.0.0",
+                                    "O(N)",
+                                    "Takes elements from the first list that has some, or waits.")
+                            .runs(Lists::popManyAfterTimeout),
+                    LIST.write("blpop", -3)
+                            .keys(1, -2)
+                            .blocks(Blocking.ON_ANY_KEY)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(KeyEvent.LPOP)
+                            .doc(
+                                    "2.0.0",
+                                    "O(N)",
+                                    "Takes the first element of a list, or waits for one.")
+                            .differs(Differences.WAITING)
+                            .runs(lists -> lists.popFirst(HEAD)),
+                    LIST.write("brpop", -3)
+                            .keys(1, -2)
+                            .blocks(Blocking.ON_ANY_KEY)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(KeyEvent.RPOP)
+                            .doc(
+                                    "2.0.0",
+                                    "O(N)",
+                                    "Takes the last element of a list, or waits for one.")
+                            .differs(Differences.WAITING)
+                            .runs(lists -> lists.popFirst(TAIL)),
+                    LIST.write("brpoplpush", 4)
+                            .keys(1, 2)
+                            .blocks(Blocking.ON_SOURCE)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RPOP, KeyEvent.LPUSH))
+                            .doc(
+                                    "2.2.0",
+                                    "O(1)",
+                                    "Moves the last element of a list to the head of another, or"
+                                            + " waits for one.")
+                            .runs(Lists::moveTailToHead),
+                    LIST.read("lindex", 3)
+                            .key(1)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .doc("1.0.0", "O(1)", "Answers an element of a list by its position.")
+                            .runs(Lists::index),
+                    LIST.write("linsert", 5, DENYOOM)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.LINSERT)
+                            .doc("2.2.0", "O(N)", "Inserts an element before or after another.")
+                            .differs(Differences.SHIFTING)
+                            .runs(Lists::insert),
+                    LIST.read("llen", 2, FAST)
+                            .key(1)
+                            .since(V2)
+                            .doc("1.0.0", "O(1)", "Answers the length of a list.")
+                            .runs(Lists::length),
+                    LIST.write("lmove", 5, DENYOOM)
+                            .keys(1, 2)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(Lists::moveEvent)
+                            .doc("6.2.0", "O(1)", "Moves an element of a list to another.")
+                            .runs(Lists::moveBetweenEnds),
+                    LIST.write("lmpop", -4)
+                            .countedKeys(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .emits((request, _) -> popEvent(Words.afterCounted(request, 1)))
+                            .doc(
+                                    "7.0.0",
+                                    "O(N)",
+                                    "Takes elements from the first list that has some.")
+                            .runs(Lists::popMany),
+                    LIST.write("lpop", -2, FAST)
+                            .key(1)
+                            .reply(ReplySize.ONE_OR_COUNT)
+                            .since(V2)
+                            .emits(KeyEvent.LPOP)
+                            .doc("1.0.0", "O(N)", "Takes elements from the head of a list.")
+                            .runs(lists -> lists.pop(HEAD)),
+                    LIST.read("lpos", -3)
+                            .key(1)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .doc("6.0.6", "O(N)", "Finds the positions of an element in a list.")
+                            .runs(Lists::positions),
+                    LIST.write("lpush", -3, DENYOOM, FAST)
+                            .key(1)
+                            .onlyWrites()
+                            .since(V2)
+                            .emits(KeyEvent.LPUSH)
+                            .doc("1.0.0", "O(N)", "Adds elements at the head of a list.")
+                            .runs(lists -> lists.push(HEAD, /* mayCreate= */ true)),
+                    LIST.write("lpushx", -3, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.LPUSH)
+                            .doc(
+                                    "2.2.0",
+                                    "O(N)",
+                                    "Adds elements at the head of a list that exists.")
+                            .runs(lists -> lists.push(HEAD, /* mayCreate= */ false)),
+                    LIST.read("lrange", 4)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc("1.0.0", "O(N)", "Answers a part of a list.")
+                            .runs(Lists::range),
+                    LIST.write("lrem", 4)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.LREM)
+                            .doc("1.0.0", "O(N)", "Removes elements that are equal to another.")
+                            .differs(Differences.SHIFTING)
+                            .runs(Lists::remove),
+                    LIST.write("lset", 4, DENYOOM)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.LSET)
+                            .doc("1.0.0", "O(1)", "Replaces an element of a list.")
+                            .runs(Lists::set),
+                    LIST.write("ltrim", 4)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.LTRIM)
+                            .doc("1.0.0", "O(N)", "Removes all but a part of a list.")
+                            .differs(Differences.SHIFTING)
+                            .runs(Lists::trim),
+                    LIST.write("rpop", -2, FAST)
+                            .key(1)
+                            .reply(ReplySize.ONE_OR_COUNT)
+                            .since(V2)
+                            .emits(KeyEvent.RPOP)
+                            .doc("1.0.0", "O(N)", "Takes elements from the end of a list.")
+                            .runs(lists -> lists.pop(TAIL)),
+                    LIST.write("rpoplpush", 3, DENYOOM)
+                            .keys(1, 2)
+                            .reply(ReplySize.ONE_VALUE)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RPOP, KeyEvent.LPUSH))
+                            .doc(
+                                    "1.2.0",
+                                    "O(1)",
+                                    "Moves the last element of a list to the head of another.")
+                            .runs(Lists::moveTailToHead),
+                    LIST.write("rpush", -3, DENYOOM, FAST)
+                            .key(1)
+                            .onlyWrites()
+                            .since(V2)
+                            .emits(KeyEvent.RPUSH)
+                            .doc("1.0.0", "O(N)", "Adds elements at the end of a list.")
+                            .runs(lists -> lists.push(TAIL, /* mayCreate= */ true)),
+                    LIST.write("rpushx", -3, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.RPUSH)
+                            .doc("2.2.0", "O(N)", "Adds elements at the end of a list that exists.")
+                            .runs(lists -> lists.push(TAIL, /* mayCreate= */ false)));
+
     private static final Reply ZERO = new Reply.Int(0);
 
     private final Keyspace keys;
+    private final Words words;
+    private final long now;
     private final Elements elements;
 
-    Lists(Keyspace keys) {
-        this.keys = keys;
+    Lists(Invocation call) {
+        this.keys = call.keys();
+        this.words = call.words();
+        this.now = call.now();
         this.elements = new Elements(keys);
     }
 
-    Reply execute(Words words, long now) {
-        return switch (words.name()) {
-            case "lpush" -> push(words, true, true, now);
-            case "rpush" -> push(words, false, true, now);
-            case "lpushx" -> push(words, true, false, now);
-            case "rpushx" -> push(words, false, false, now);
-            case "lpop" -> pop(words, true, now);
-            case "rpop" -> pop(words, false, now);
-            case "blpop" -> popFirst(words, true, now);
-            case "brpop" -> popFirst(words, false, now);
-            case "lmpop" -> popMany(words, now);
-            case "blmpop" -> {
-                words.next();
-                yield popMany(words, now);
-            }
-            case "lmove", "blmove" ->
-                    move(words.next(), words.next(), isHead(words), isHead(words), now);
-            case "rpoplpush", "brpoplpush" -> move(words.next(), words.next(), false, true, now);
-            case "lset" -> set(words, now);
-            case "linsert" -> insert(words, now);
-            case "lrem" -> remove(words, now);
-            case "ltrim" -> trim(words, now);
-            default -> read(words, now);
-        };
+    private Reply length() {
+        Bytes key = words.next();
+        Cell list = elements.find(key, Cell.LIST, now);
+        return new Reply.Int(list == null ? 0 : list.fields());
     }
 
-    private Reply read(Words words, long now) {
+    private Reply index() {
         Bytes key = words.next();
-        if (words.name().equals("lpos")) {
-            return positions(key, words, now);
-        }
         Cell list = elements.find(key, Cell.LIST, now);
-        return switch (words.name()) {
-            case "llen" -> new Reply.Int(list == null ? 0 : list.fields());
-            case "lindex" -> {
-                long position = words.integer();
-                Bytes value = list == null ? null : at(key, list, position);
-                yield value == null ? Reply.NIL : new Reply.Bulk(value);
-            }
-            case "lrange" -> {
-                long first = words.integer();
-                long last = words.integer();
-                Elements.Collected found = new Elements.Collected();
-                if (list != null) {
-                    Span span = Span.of(first, last, list.fields());
-                    visit(key, list, span.first(), span.count(), found::add);
-                }
-                yield found.reply();
-            }
-            default -> throw new IllegalStateException("unknown command: " + words.name());
-        };
+        long position = words.integer();
+        Bytes value = list == null ? null : at(key, list, position);
+        return value == null ? Reply.NIL : new Reply.Bulk(value);
+    }
+
+    private Reply range() {
+        Bytes key = words.next();
+        Cell list = elements.find(key, Cell.LIST, now);
+        long first = words.integer();
+        long last = words.integer();
+        Elements.Collected found = new Elements.Collected();
+        if (list != null) {
+            Span span = Span.of(first, last, list.fields());
+            visit(key, list, span.first(), span.count(), found::add);
+        }
+        return found.reply();
+    }
+
+    private Reply popManyAfterTimeout() {
+        words.next();
+        return popMany();
+    }
+
+    private Reply moveBetweenEnds() {
+        return move(words.next(), words.next(), isHead(words), isHead(words));
+    }
+
+    private Reply moveTailToHead() {
+        return move(words.next(), words.next(), false, true);
+    }
+
+    private static KeyEvent moveEvent(List<Bytes> request, Bytes key) {
+        if (request.get(1).equals(key)) {
+            return popEvent(request.get(3));
+        }
+        return CommandSpec.lower(request.get(4)).equals("left") ? KeyEvent.LPUSH : KeyEvent.RPUSH;
+    }
+
+    private static KeyEvent popEvent(Bytes end) {
+        return CommandSpec.lower(end).equals("left") ? KeyEvent.LPOP : KeyEvent.RPOP;
     }
 
     /// A part of a list.
@@ -112,15 +313,15 @@ final class Lists {
                 : keys.field(key, list, name(list.first() + index));
     }
 
-    private Reply push(Words words, boolean atHead, boolean mayCreate, long now) {
+    private Reply push(boolean atHead, boolean mayCreate) {
         Bytes key = words.next();
         Cell list = elements.find(key, Cell.LIST, now);
         return list == null && !mayCreate
                 ? ZERO
-                : new Reply.Int(push(key, list, words.rest(), atHead, now).fields());
+                : new Reply.Int(push(key, list, words.rest(), atHead).fields());
     }
 
-    private Cell push(Bytes key, @Nullable Cell old, List<Bytes> values, boolean atHead, long now) {
+    private Cell push(Bytes key, @Nullable Cell old, List<Bytes> values, boolean atHead) {
         Cell list = old == null ? Cell.list(keys.newStamp(now), 0, 0, Cell.NEVER) : old;
         long first = list.first();
         long size = list.fields();
@@ -135,14 +336,14 @@ final class Lists {
     }
 
     /// Replaces a key of any type by a list; it is removed if there are no elements.
-    void replace(Bytes key, List<Bytes> values, long now) {
+    void replace(Bytes key, List<Bytes> values) {
         if (values.isEmpty()) {
             keys.remove(key);
             return;
         }
         Cell list = Cell.list(keys.newStamp(now), 0, 0, Cell.NEVER);
         keys.remove(key);
-        push(key, list, values, false, now);
+        push(key, list, values, false);
     }
 
     private List<Bytes> take(Bytes key, Cell list, long wanted, boolean atHead) {
@@ -169,7 +370,7 @@ final class Lists {
         }
     }
 
-    private Reply pop(Words words, boolean atHead, long now) {
+    private Reply pop(boolean atHead) {
         Bytes key = words.next();
         boolean isMany = words.hasMore();
         long count = isMany ? words.count() : 1;
@@ -185,7 +386,7 @@ final class Lists {
     }
 
     /// `BLPOP` and `BRPOP`, without waiting.
-    private Reply popFirst(Words words, boolean atHead, long now) {
+    private Reply popFirst(boolean atHead) {
         List<Bytes> rest = words.rest();
         for (Bytes key : rest.subList(0, rest.size() - 1)) {
             Cell list = elements.find(key, Cell.LIST, now);
@@ -197,7 +398,7 @@ final class Lists {
         return new Reply.NoSequence();
     }
 
-    private Reply popMany(Words words, long now) {
+    private Reply popMany() {
         List<Bytes> from = words.counted();
         boolean atHead = isHead(words);
         long count = words.lastCount();
@@ -219,7 +420,7 @@ final class Lists {
         };
     }
 
-    private Reply move(Bytes from, Bytes to, boolean fromHead, boolean toHead, long now) {
+    private Reply move(Bytes from, Bytes to, boolean fromHead, boolean toHead) {
         Cell source = elements.find(from, Cell.LIST, now);
         if (source == null) {
             return Reply.NIL;
@@ -237,11 +438,11 @@ final class Lists {
                                 isSame ? source.expiryMicros() : Cell.NEVER);
         List<Bytes> taken = take(from, source, 1, fromHead);
         Cell target = created == null ? elements.find(to, Cell.LIST, now) : created;
-        push(to, target, taken, toHead, now);
+        push(to, target, taken, toHead);
         return new Reply.Bulk(taken.getFirst());
     }
 
-    private Reply set(Words words, long now) {
+    private Reply set() {
         Bytes key = words.next();
         long position = words.integer();
         Bytes value = words.next();
@@ -265,7 +466,7 @@ final class Lists {
         return part.items;
     }
 
-    private Reply insert(Words words, long now) {
+    private Reply insert() {
         Bytes key = words.next();
         String where = words.option();
         if (!where.equals("before") && !where.equals("after")) {
@@ -314,7 +515,7 @@ final class Lists {
     }
 
     /// `LREM`: the elements behind the first removed one are written again.
-    private Reply remove(Words words, long now) {
+    private Reply remove() {
         Bytes key = words.next();
         long count = words.integer();
         Bytes wanted = words.next();
@@ -359,7 +560,7 @@ final class Lists {
         return element == REMOVED;
     }
 
-    private Reply trim(Words words, long now) {
+    private Reply trim() {
         Bytes key = words.next();
         long first = words.integer();
         long last = words.integer();
@@ -375,10 +576,10 @@ final class Lists {
             // the others are removed later, like those of a removed list
             List<Bytes> values = part(key, list, kept.first(), kept.count());
             Cell fresh = Cell.list(keys.newStamp(now), 0, 0, list.expiryMicros());
-            push(key, fresh, values, false, now);
+            push(key, fresh, values, false);
         } else if (removed > 0) {
             if (removed > Elements.MOVED_MAX) {
-                throw new RefusedWrite(
+                throw new LimitExceeded(
                         "ERR this command can remove at most " + Elements.MOVED_MAX + " elements");
             }
             for (long i = 0; i < list.fields(); i++) {
@@ -393,7 +594,8 @@ final class Lists {
     }
 
     /// `LPOS key element [RANK rank] [COUNT count] [MAXLEN length]`.
-    private Reply positions(Bytes key, Words words, long now) {
+    private Reply positions() {
+        Bytes key = words.next();
         Bytes wanted = words.next();
         long rank = 1;
         long count = -1;

@@ -14,7 +14,6 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.VShardSet;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import java.nio.ByteBuffer;
@@ -67,13 +66,9 @@ final class Queries {
                         ? new Reply.Failure("ERR a hash is too large to be watched")
                         : new Reply.Bulk(fingerprint);
             }
-            case KvQuery.Call(DataCall call) ->
-                    DataRequests.isBlocking(call.words())
-                            ? calls.await(call, logMicros)
-                            : calls.execute(call, logMicros, nowMicros);
+            case KvQuery.Call(DataCall call) -> calls.answer(call, logMicros, nowMicros);
             case KvQuery.RunScript(ScriptCall call) ->
-                    Scripts.run(
-                            keys.work(), call, step -> answer(step, logMicros), false, logMicros);
+                    Scripts.run(keys, call, step -> answer(step, logMicros), false, logMicros);
             case KvQuery.HashPage page -> hashPages.page(page, Cell.HASH, logMicros);
             case Length(Bytes key) -> {
                 Cell cell = keys.live(key, logMicros);
@@ -112,7 +107,7 @@ final class Queries {
                 case Step.Change _ -> throw new IllegalStateException("a write in a query");
             };
         } catch (RefusedWrite refused) {
-            return new Reply.Failure(String.valueOf(refused.getMessage()));
+            return keys.semantics().reply(refused);
         }
     }
 
@@ -125,7 +120,7 @@ final class Queries {
             Cell cell = Cell.isNoString(live) ? null : live;
             bytes += cell == null ? 0 : cell.value().length();
             if (bytes > ANSWER_BYTES_MAX) {
-                return new Reply.Failure("ERR reply exceeds " + ANSWER_BYTES_MAX + " bytes");
+                throw LimitExceeded.ofReply(ANSWER_BYTES_MAX);
             }
             values.add(value(cell));
         }

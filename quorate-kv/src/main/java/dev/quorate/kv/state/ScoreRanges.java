@@ -30,33 +30,53 @@ final class ScoreRanges {
         NAME
     }
 
+    /// The forms in which commands describe a range.
+    enum Syntax {
+        /// Options choose the kind of bounds and the direction.
+        GENERAL(By.POSITION, false),
+        /// The same without `WITHSCORES`.
+        STORE(By.POSITION, false),
+        POSITIONS(By.POSITION, false),
+        POSITIONS_BACK(By.POSITION, true),
+        SCORES(By.SCORE, false),
+        SCORES_BACK(By.SCORE, true),
+        NAMES(By.NAME, false),
+        NAMES_BACK(By.NAME, true);
+
+        private final By by;
+        private final boolean isBack;
+
+        Syntax(By by, boolean isBack) {
+            this.by = by;
+            this.isBack = isBack;
+        }
+    }
+
     /// The range that the words after the key describe. It is limited, as one answer is.
-    List<ScoreOrder.Scored> range(Bytes key, @Nullable Cell set, Words words) {
-        return find(key, set, words, false).members;
+    List<ScoreOrder.Scored> range(Bytes key, @Nullable Cell set, Words words, Syntax syntax) {
+        return find(key, set, words, syntax, false).members;
     }
 
     /// The number of members in such a range, which may be large.
-    long count(Bytes key, @Nullable Cell set, Words words) {
-        return find(key, set, words, true).number;
+    long count(Bytes key, @Nullable Cell set, Words words, Syntax syntax) {
+        return find(key, set, words, syntax, true).number;
     }
 
-    private Found find(Bytes key, @Nullable Cell set, Words words, boolean onlyCounts) {
-        String name = words.name();
+    private Found find(
+            Bytes key, @Nullable Cell set, Words words, Syntax syntax, boolean onlyCounts) {
+
         Bytes first = words.next();
         Bytes last = words.next();
-        By by = name.endsWith("score") || name.equals("zcount") ? By.SCORE : By.POSITION;
-        by = name.endsWith("lex") || name.equals("zlexcount") ? By.NAME : by;
-        boolean isBack = name.startsWith("zrev");
-        boolean isGeneral = name.equals("zrange") || name.equals("zrangestore");
+        By by = syntax.by;
+        boolean isBack = syntax.isBack;
+        boolean isGeneral = syntax == Syntax.GENERAL || syntax == Syntax.STORE;
         long offset = 0;
         long count = -1;
         boolean hasLimit = false;
         withScores = false;
         while (words.hasMore()) {
             String option = words.option();
-            if (option.equals("withscores")
-                    && !name.endsWith("lex")
-                    && !name.equals("zrangestore")) {
+            if (option.equals("withscores") && syntax.by != By.NAME && syntax != Syntax.STORE) {
                 withScores = true;
             } else if (option.equals("limit")) {
                 hasLimit = true;
@@ -96,7 +116,7 @@ final class ScoreRanges {
 
     /// The members with the lowest or the highest scores.
     List<ScoreOrder.Scored> ends(Bytes key, Cell set, long count, boolean highest) {
-        Found found = new Found(0, Math.min(count, Elements.MOVED_MAX), false);
+        Found found = new Found(0, keys.semantics().count(count), false);
         visit(key, set, highest, found::add);
         return found.members;
     }

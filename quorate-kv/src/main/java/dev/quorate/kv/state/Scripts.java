@@ -1,12 +1,10 @@
 package dev.quorate.kv.state;
 
-import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.AccessRules;
+import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.types.Bytes;
@@ -15,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs scripts: checks the commands that they call, and executes them.
 final class Scripts {
-    private static final long MICROS_PER_SECOND = 1_000_000;
 
+    private final Semantics semantics;
     private final ScriptCall call;
     private final DataRequests requests;
     private final Transactions.Steps steps;
@@ -28,11 +26,13 @@ final class Scripts {
     private final long micros;
 
     private Scripts(
+            Semantics semantics,
             ScriptCall call,
             Transactions.Steps steps,
             @Nullable AccessRules user,
             boolean mayWrite,
             long micros) {
+        this.semantics = semantics;
         this.call = call;
         this.requests = new DataRequests(call.valueBytesMax());
         this.steps = steps;
@@ -43,10 +43,15 @@ final class Scripts {
 
     /// Runs a script.
     ///
-    /// @param work of the entry or query: the script may use what is left
+    /// @param keys with the semantics and the work of the entry or query: the script may use what
+    ///   is left
     /// @param micros log time, which is the time of the script, too
     static Reply run(
-            Work work, ScriptCall call, Transactions.Steps steps, boolean mayWrite, long micros) {
+            Keyspace keys,
+            ScriptCall call,
+            Transactions.Steps steps,
+            boolean mayWrite,
+            long micros) {
         AccessRules user;
         try {
             user =
@@ -56,7 +61,8 @@ final class Scripts {
         } catch (RefusedException refused) {
             return new Reply.Failure(String.valueOf(refused.getMessage()));
         }
-        Scripts script = new Scripts(call, steps, user, mayWrite, micros);
+        Work work = keys.work();
+        Scripts script = new Scripts(keys.semantics(), call, steps, user, mayWrite, micros);
         work.add(Work.SCRIPT);
         long most = work.left();
         LuaInterpreter.Result result =
@@ -64,59 +70,33 @@ final class Scripts {
                         call.script(), call.keys(), call.arguments(), most, script::execute);
         work.add(most - result.stepsLeft());
         Reply answer = result.answer();
-        return Reply.sizeBytes(answer) > ScriptCall.ANSWER_BYTES_MAX
-                ? new Reply.Failure("ERR reply exceeds " + ScriptCall.ANSWER_BYTES_MAX + " bytes")
-                : answer;
+        if (Reply.sizeBytes(answer) > ScriptCall.ANSWER_BYTES_MAX) {
+            throw LimitExceeded.ofReply(ScriptCall.ANSWER_BYTES_MAX);
+        }
+        if (result.exceededLimit() && answer instanceof Reply.Failure(String text)) {
+            throw new LimitExceeded(text);
+        }
+        return answer;
     }
 
     private Reply execute(List<Bytes> words) {
         try {
-            CommandSpec spec = DataRequests.find(words.getFirst());
-            return spec == null ? keyless(words) : withKeys(spec, words);
+            CommandSpec spec = CommandCatalog.STORE.find(words.getFirst(), semantics.version());
+            return spec == null ? stateless(words) : inGroup(spec, words);
         } catch (RefusedException refused) {
-            return new Reply.Failure(String.valueOf(refused.getMessage()));
+            return semantics.reply(refused);
         }
     }
 
-    private Reply keyless(List<Bytes> words) throws RefusedException {
-        String name = CommandSpec.lower(words.getFirst());
-        return switch (name) {
-            case "time" ->
-                    Reply.list(
-                            Reply.text(Long.toString(micros / MICROS_PER_SECOND)),
-                            Reply.text(Long.toString(micros % MICROS_PER_SECOND)));
-            case "ping" ->
-                    words.size() == 1 ? new Reply.Simple("PONG") : new Reply.Bulk(words.get(1));
-            case "echo" -> {
-                if (words.size() != 2) {
-                    throw wrongNumber();
-                }
-                yield new Reply.Bulk(words.get(1));
-            }
-            case "publish" -> publish(words);
-            default ->
-                    throw RefusedException.because(
-                            "ERR Unknown Redis command called from script, or one that is not"
-                                    + " allowed there");
-        };
-    }
-
-    /// The message becomes a part of this entry, wherever its channel would be otherwise.
-    private Reply publish(List<Bytes> words) throws RefusedException {
-        if (words.size() != 3) {
-            throw wrongNumber();
+    private Reply stateless(List<Bytes> words) throws RefusedException {
+        StatelessCommands.Handler handler =
+                StatelessCommands.find(words.getFirst(), semantics.version());
+        if (handler == null) {
+            throw RefusedException.because(
+                    "ERR Unknown Redis command called from script, or one that is not allowed"
+                            + " there");
         }
-        if (!mayWrite) {
-            throw readOnly();
-        }
-        if (user != null) {
-            user.check(DataRequests.PUBLISH, words);
-        }
-        DataRequests.checkChannels(List.of(words.get(1)));
-        requests.checkValues(words);
-        List<Bytes> publish = List.of(Bytes.utf8("publish"), words.get(1), words.get(2));
-        DataCall message = new DataCall(call.slot(), publish, call.valueBytesMax());
-        return steps.execute(new KvWrite.Step.Change(new KvWrite.Call(message)));
+        return handler.run(words, micros);
     }
 
     private static RefusedException readOnly() {
@@ -124,22 +104,33 @@ final class Scripts {
                 "ERR Write commands are not allowed from read-only scripts.");
     }
 
-    private Reply withKeys(CommandSpec spec, List<Bytes> words) throws RefusedException {
+    private Reply inGroup(CommandSpec spec, List<Bytes> words) throws RefusedException {
         if (!spec.fits(words.size())) {
             throw wrongNumber();
         }
-        if (!mayWrite && !spec.flags().contains("readonly")) {
+        if (!mayWrite && !spec.has(CommandFlag.READONLY)) {
             throw readOnly();
         }
         if (user != null) {
-            user.check(spec, words);
+            user.check(spec, words, semantics.version());
         }
-        if (DataRequests.slotOf(spec.keys(words)) != call.slot()) {
-            throw RefusedException.because(
-                    "ERR Script attempted to access a key outside of the slot of its KEYS; put the"
-                            + " common part of their names in braces");
+        if (spec.hasKeys()) {
+            checkSlot(spec.keys(words));
+        } else {
+            // a message becomes a part of this entry, whatever the slot of its channel
+            DataRequests.checkChannels(words.subList(1, 2));
         }
         return plain(steps.execute(requests.step(spec, words)));
+    }
+
+    private void checkSlot(List<Bytes> keys) throws RefusedException {
+        if (DataRequests.slotOf(keys) != call.slot()) {
+            String text =
+                    "ERR Script attempted to access a key outside of the slot of its KEYS; put the"
+                            + " common part of their names in braces";
+            // without keys the request is malformed, which is an error in Redis, too
+            throw keys.isEmpty() ? RefusedException.because(text) : RefusedException.limit(text);
+        }
     }
 
     /// The answer in the types of RESP version 2.
@@ -159,7 +150,7 @@ final class Scripts {
         return new Reply.Sequence(items.stream().map(Scripts::plain).toList());
     }
 
-    private static RefusedException wrongNumber() {
+    static RefusedException wrongNumber() {
         return RefusedException.because(
                 "ERR Wrong number of args calling Redis command from script");
     }

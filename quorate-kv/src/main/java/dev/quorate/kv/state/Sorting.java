@@ -12,9 +12,9 @@ final class Sorting {
     private final Keyspace keys;
     private final Lists lists;
 
-    Sorting(Keyspace keys) {
-        this.keys = keys;
-        this.lists = new Lists(keys);
+    Sorting(Invocation call) {
+        this.keys = call.keys();
+        this.lists = new Lists(call);
     }
 
     /// An element with its value as a number; 0 if it is sorted as text.
@@ -30,8 +30,7 @@ final class Sorting {
         private Bytes target = Bytes.EMPTY;
         private boolean isStored;
 
-        Options(Words words) {
-            boolean mayStore = words.name().equals("sort");
+        Options(Words words, boolean mayStore) {
             while (words.hasMore()) {
                 String option = words.option();
                 switch (option) {
@@ -65,15 +64,15 @@ final class Sorting {
     }
 
     /// `SORT key [BY constant] [LIMIT offset count] [ASC | DESC] [ALPHA] [STORE target]`.
-    Reply execute(Words words, long now) {
+    Reply execute(Words words, boolean mayStore, long now) {
         Bytes key = words.next();
-        Options options = new Options(words);
+        Options options = new Options(words, mayStore);
         List<Bytes> found = limited(sorted(elements(key, now), options), options);
         if (!options.isStored) {
             return new Reply.Sequence(Elements.bulks(found));
         }
         Elements.checkMoved(found.size());
-        lists.replace(options.target, found, now);
+        lists.replace(options.target, found);
         return new Reply.Int(found.size());
     }
 

@@ -36,9 +36,12 @@ final class StreamEntries {
     /// Refuses a command whose answer must be complete.
     void require(Bytes content) {
         if (!hasRoom(content)) {
-            throw new RefusedWrite(
-                    "ERR the answer exceeds %d bytes or %d entries: use COUNT"
-                            .formatted(BYTES_MAX, Elements.MOVED_MAX));
+            throw new LimitExceeded(
+                    "ERR the answer exceeds "
+                            + BYTES_MAX
+                            + " bytes or "
+                            + Elements.MOVED_MAX
+                            + " entries: use COUNT");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.kv.state;
 
-import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +10,20 @@ final class StreamTrim {
     /// Most entries that are removed with `~` and without `LIMIT`, as in Redis.
     private static final long USUAL_LIMIT = 10_000;
 
+    /// Most entries that are removed with `~`: their rows are about what one log entry may write.
+    private static final int APPROXIMATE_MAX = 350_000;
+
     private static final long NONE = -1;
 
+    private final Semantics semantics;
     private long entriesMax = NONE;
     private @Nullable StreamId idMin;
     private boolean isApproximate;
     private long limit = NONE;
+
+    StreamTrim(Semantics semantics) {
+        this.semantics = semantics;
+    }
 
     /// What to remove.
     ///
@@ -69,7 +76,7 @@ final class StreamTrim {
             return Long.MAX_VALUE;
         }
         long wanted = limit == NONE ? USUAL_LIMIT : limit == 0 ? Long.MAX_VALUE : limit;
-        return Math.min(Elements.MOVED_MAX, wanted);
+        return semantics.count(wanted);
     }
 
     /// Finds the entries to remove, and changes nothing.
@@ -92,11 +99,8 @@ final class StreamTrim {
                         kept[0] = id;
                         return false;
                     }
-                    if (removed.size() == Elements.MOVED_MAX) {
-                        throw new RefusedWrite(
-                                "ERR this command can remove at most %d entries: use ~, which"
-                                                .formatted(Elements.MOVED_MAX)
-                                        + " removes some of them each time");
+                    if (removed.size() == removedMax()) {
+                        throw tooMany();
                     }
                     removed.add(id);
                     return true;
@@ -109,12 +113,20 @@ final class StreamTrim {
                 removed, added == null || includesNew ? StreamId.ZERO : added, includesNew);
     }
 
-    private boolean isOld(StreamId id) {
-        return idMin == null || idMin.isAfter(id);
+    private int removedMax() {
+        return isApproximate ? APPROXIMATE_MAX : Elements.MOVED_MAX;
     }
 
-    /// The command that a client would send to remove entries, for its event.
-    static List<Bytes> command(Bytes key) {
-        return List.of(Bytes.utf8("xtrim"), key);
+    private LimitExceeded tooMany() {
+        String remedy =
+                isApproximate
+                        ? "use a smaller LIMIT"
+                        : "use ~, which removes some of them each time";
+        return new LimitExceeded(
+                "ERR this command can remove at most " + removedMax() + " entries: " + remedy);
+    }
+
+    private boolean isOld(StreamId id) {
+        return idMin == null || idMin.isAfter(id);
     }
 }

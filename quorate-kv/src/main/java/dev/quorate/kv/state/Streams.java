@@ -1,71 +1,229 @@
 package dev.quorate.kv.state;
 
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
 import dev.quorate.api.NotYet;
-import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.Blocking;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.ReplySize;
 import dev.quorate.kv.request.StreamReading;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Executes commands on streams. Each entry has its own row, named by its id.
 final class Streams {
+    private static final CommandFamily<CallHandler<Streams>> STREAM =
+            new CommandFamily<>(CommandGroup.STREAM);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CallHandler<Streams>>> COMMANDS =
+            List.of(
+                    STREAM.write("xack", -4, FAST)
+                            .key(1)
+                            .since(V2)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Acknowledges entries that a consumer has received.")
+                            .runs(on -> on.groups.acknowledge(on.words, on.now)),
+                    STREAM.write("xadd", -5, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.XADD)
+                            .doc("5.0.0", "O(1)", "Adds an entry to a stream.")
+                            .differs(
+                                    "`*` is the time of the log entry. The fields and values of an"
+                                        + " entry may have 1 MiB together. Trims as XTRIM does.")
+                            .runs(Streams::add),
+                    STREAM.write("xautoclaim", -6, FAST)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .emits(KeyEvent.XGROUP_CREATECONSUMER)
+                            .doc(
+                                    "6.2.0",
+                                    "O(N)",
+                                    "Gives a consumer the oldest entries that others have not"
+                                            + " acknowledged.")
+                            .runs(on -> on.claims.claimOldest(on.words, on.now)),
+                    STREAM.write("xclaim", -6, FAST)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .emits(KeyEvent.XGROUP_CREATECONSUMER)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Gives a consumer entries that others have not acknowledged.")
+                            .runs(on -> on.claims.claim(on.words, on.now)),
+                    STREAM.write("xdel", -3, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.XDEL)
+                            .doc("5.0.0", "O(N)", "Removes entries of a stream.")
+                            .runs(Streams::delete),
+                    STREAM.write("xgroup", -4, DENYOOM)
+                            .key(2)
+                            .subcommands("create createconsumer delconsumer destroy help setid")
+                            .since(V2)
+                            .emits((request, _) -> groupEvent(request.get(1)))
+                            .doc(
+                                    "5.0.0",
+                                    "O(1)",
+                                    "Creates, changes and removes groups of consumers.")
+                            .differs(
+                                    "DELCONSUMER needs a consumer with at most 100,000 pending"
+                                            + " entries.")
+                            .runs(on -> on.groups.change(on.words, on.now)),
+                    STREAM.read("xinfo", -3)
+                            .key(2)
+                            .reply(ReplySize.MANY_VALUES)
+                            .subcommands("consumers groups help stream")
+                            .since(V2)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Describes a stream, its groups or their consumers.")
+                            .differs("The numbers about a radix tree are estimated.")
+                            .runs(on -> on.reports.describe(on.words, on.now, on.clockMillis())),
+                    STREAM.read("xlen", 2, FAST)
+                            .key(1)
+                            .since(V2)
+                            .doc("5.0.0", "O(1)", "Answers the number of entries of a stream.")
+                            .runs(Streams::length),
+                    STREAM.read("xpending", -3)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Answers which entries were received and not acknowledged.")
+                            .runs(on -> on.claims.pending(on.words, on.now, on.clockMillis())),
+                    STREAM.read("xrange", -4)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc("5.0.0", "O(N)", "Answers entries of a stream by their IDs.")
+                            .runs(on -> on.range(/* isBackward= */ false)),
+                    STREAM.read("xread", -4)
+                            .keys(new KeySpec.AfterStreams(/* hasGroup= */ false))
+                            .blocks(Blocking.ON_STREAMS)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Answers the entries of streams after an ID, or waits for"
+                                            + " some.")
+                            .differs(
+                                    "A reply ends after 100,000 entries or 16 MiB, also with a"
+                                            + " larger COUNT; the next call continues.")
+                            .runs(on -> on.read(on.reading(/* hasGroup= */ false))),
+                    STREAM.write("xreadgroup", -7)
+                            .keys(new KeySpec.AfterStreams(/* hasGroup= */ true))
+                            .blocks(Blocking.ON_STREAMS)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .emits(KeyEvent.XGROUP_CREATECONSUMER)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Answers entries that no other consumer of the group receives,"
+                                            + " or waits for some.")
+                            .differs(
+                                    "A reply ends after 100,000 entries or 16 MiB, also with a"
+                                            + " larger COUNT; the next call continues.")
+                            .runs(on -> on.groups.read(on.reading(/* hasGroup= */ true), on.now)),
+                    STREAM.read("xrevrange", -4)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc(
+                                    "5.0.0",
+                                    "O(N)",
+                                    "Answers entries of a stream by their IDs, last ones first.")
+                            .runs(on -> on.range(/* isBackward= */ true)),
+                    STREAM.write("xsetid", -3, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.XSETID)
+                            .doc("5.0.0", "O(1)", "Sets the last ID of a stream.")
+                            .runs(Streams::setId),
+                    STREAM.write("xtrim", -4)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.XTRIM)
+                            .doc("5.0.0", "O(N)", "Removes the oldest entries of a stream.")
+                            .differs(
+                                    "`~` removes as many as `=` does, up to LIMIT. Fails beyond"
+                                            + " 100,000 entries, or 350,000 with `~`.")
+                            .runs(Streams::trim));
+
     private static final Reply ZERO = new Reply.Int(0);
 
     private final Keyspace keys;
+    private final Invocation call;
+    private final Words words;
+    private final long now;
+    private final int valueBytesMax;
     private final Elements elements;
     private final StreamGroups groups;
     private final StreamClaims claims;
     private final StreamReports reports;
 
-    Streams(Keyspace keys) {
-        this.keys = keys;
+    Streams(Invocation call) {
+        this.keys = call.keys();
+        this.call = call;
+        this.words = call.words();
+        this.now = call.now();
+        this.valueBytesMax = call.valueBytesMax();
         this.elements = new Elements(keys);
         this.groups = new StreamGroups(keys);
         this.claims = new StreamClaims(keys);
         this.reports = new StreamReports(keys);
     }
 
-    /// @param now log time
-    /// @param clockMicros time for answers about how long something is ago
-    Reply execute(DataCall call, Words words, long now, long clockMicros) throws RefusedException {
-        long clockMillis = TimeUnit.MICROSECONDS.toMillis(clockMicros);
-        return switch (words.name()) {
-            case "xadd" -> add(words, call.valueBytesMax(), now);
-            case "xtrim" -> trim(words, now);
-            case "xdel" -> delete(words, now);
-            case "xsetid" -> setId(words, now);
-            case "xlen" -> {
-                Cell cell = find(words.next(), now);
-                yield new Reply.Int(cell == null ? 0 : cell.fields());
-            }
-            case "xrange" -> range(words, false, now);
-            case "xrevrange" -> range(words, true, now);
-            case "xread" -> read(StreamReading.parse(call.words()), now);
-            case "xreadgroup" -> groups.read(StreamReading.parse(call.words()), now);
-            case "xgroup" -> groups.change(words, now);
-            case "xack" -> groups.acknowledge(words, now);
-            case "xclaim" -> claims.claim(words, now);
-            case "xautoclaim" -> claims.claimOldest(words, now);
-            case "xpending" -> claims.pending(words, now, clockMillis);
-            case "xinfo" -> reports.describe(words, now, clockMillis);
-            default -> throw new IllegalStateException("unknown command: " + words.name());
-        };
+    private Reply length() {
+        Cell cell = find(words.next());
+        return new Reply.Int(cell == null ? 0 : cell.fields());
     }
 
-    private @Nullable Cell find(Bytes key, long now) {
+    private StreamReading reading(boolean hasGroup) throws RefusedException {
+        return StreamReading.parse(call.request().words(), hasGroup);
+    }
+
+    /// The time for replies about how long ago something was.
+    private long clockMillis() {
+        return TimeUnit.MICROSECONDS.toMillis(Math.max(now, call.seed()));
+    }
+
+    private static KeyEvent groupEvent(Bytes subcommand) {
+        return Objects.requireNonNull(KeyEvent.named("xgroup-" + CommandSpec.lower(subcommand)));
+    }
+
+    private @Nullable Cell find(Bytes key) {
         return elements.find(key, Cell.STREAM, now);
     }
 
     /// `XADD key [NOMKSTREAM] [trimming] id field value …`.
-    private Reply add(Words words, int valueBytesMax, long now) {
+    private Reply add() {
         Bytes key = words.next();
         boolean mayCreate = true;
-        StreamTrim trim = new StreamTrim();
+        StreamTrim trim = new StreamTrim(keys.semantics());
         boolean isOption = true;
         while (isOption) {
             if (words.has("nomkstream")) {
@@ -82,9 +240,9 @@ final class Streams {
         }
         Bytes row = StreamRows.content(content);
         if (row.length() > valueBytesMax) {
-            throw new RefusedWrite("ERR entry exceeds " + valueBytesMax + " bytes");
+            throw new LimitExceeded("ERR entry exceeds " + valueBytesMax + " bytes");
         }
-        Cell old = find(key, now);
+        Cell old = find(key);
         StreamHeader stream = old == null ? StreamHeader.empty(0) : StreamHeader.of(old);
         StreamId id = newId(wanted, stream.last(), TimeUnit.MICROSECONDS.toMillis(now));
         if (old == null) {
@@ -106,7 +264,7 @@ final class Streams {
         keys.put(key, changed.cell(expiryMicros));
         if (removed > 0) {
             // the second event of this command
-            keys.causedBy(new KvWrite.Call(new DataCall(0, StreamTrim.command(key), 0)));
+            keys.emits(KeyEvent.XTRIM);
             keys.put(key, changed.cell(expiryMicros));
         }
         return id.reply();
@@ -140,9 +298,9 @@ final class Streams {
         return id;
     }
 
-    private Reply trim(Words words, long now) {
+    private Reply trim() {
         Bytes key = words.next();
-        StreamTrim trim = new StreamTrim();
+        StreamTrim trim = new StreamTrim(keys.semantics());
         while (words.hasMore()) {
             if (!trim.read(words)) {
                 throw Words.syntax();
@@ -152,7 +310,7 @@ final class Streams {
         if (!trim.isWanted()) {
             throw Words.syntax();
         }
-        Cell old = find(key, now);
+        Cell old = find(key);
         if (old == null) {
             return ZERO;
         }
@@ -168,11 +326,11 @@ final class Streams {
         return new Reply.Int(removed);
     }
 
-    private Reply delete(Words words, long now) {
+    private Reply delete() {
         Bytes key = words.next();
         List<StreamId> wanted =
                 words.rest().stream().map(id -> StreamId.parse(id, 0)).distinct().toList();
-        Cell old = find(key, now);
+        Cell old = find(key);
         if (old == null) {
             return ZERO;
         }
@@ -215,7 +373,7 @@ final class Streams {
     }
 
     /// `XSETID key last [ENTRIESADDED count] [MAXDELETEDID id]`.
-    private Reply setId(Words words, long now) {
+    private Reply setId() {
         Bytes key = words.next();
         StreamId last = StreamId.parse(words.next(), 0);
         long added = StreamHeader.UNKNOWN;
@@ -231,7 +389,7 @@ final class Streams {
         if (deleted != null && deleted.isAfter(last)) {
             throw new RefusedWrite("ERR the new last ID is smaller than MAXDELETEDID");
         }
-        Cell old = find(key, now);
+        Cell old = find(key);
         if (old == null) {
             return new Reply.Failure("ERR no such key");
         }
@@ -264,7 +422,7 @@ final class Streams {
         return Reply.OK;
     }
 
-    private Reply range(Words words, boolean isBackward, long now) {
+    private Reply range(boolean isBackward) {
         Bytes key = words.next();
         Bytes one = words.next();
         Bytes other = words.next();
@@ -279,7 +437,7 @@ final class Streams {
             count = Math.max(0, words.integer());
             isNone = count == 0;
         }
-        Cell cell = find(key, now);
+        Cell cell = find(key);
         if (cell == null) {
             return Reply.list();
         }
@@ -322,13 +480,13 @@ final class Streams {
     }
 
     /// `XREAD`, without waiting.
-    private Reply read(StreamReading reading, long now) {
+    private Reply read(StreamReading reading) {
         List<Reply> found = new ArrayList<>();
         StreamEntries room = new StreamEntries();
         for (int i = 0; i < reading.keys().size(); i++) {
             Bytes key = reading.keys().get(i);
             Bytes after = reading.ids().get(i);
-            Cell cell = find(key, now);
+            Cell cell = find(key);
             if (after.equals(StreamReading.NEW)) {
                 throw new RefusedWrite("ERR the ID > needs XREADGROUP");
             }
@@ -371,22 +529,21 @@ final class Streams {
     /// some. Replaces `$` first, because later entries must not be missed.
     ///
     /// @throws NotYet if there are none
-    Reply await(DataCall call, long now) throws RefusedException {
-        StreamReading reading = StreamReading.parse(call.words());
+    Reply await(StreamReading reading) {
         if (reading.group() != null) {
             return groups.await(reading, now);
         }
         if (reading.readsAfterLast()) {
             List<Reply> ids = new ArrayList<>();
             for (int i = 0; i < reading.keys().size(); i++) {
-                Cell cell = find(reading.keys().get(i), now);
+                Cell cell = find(reading.keys().get(i));
                 StreamId last = cell == null ? StreamId.ZERO : StreamHeader.of(cell).last();
                 boolean isLast = reading.ids().get(i).equals(StreamReading.LAST);
                 ids.add(isLast ? last.reply() : new Reply.Bulk(reading.ids().get(i)));
             }
             return new Reply.Sequence(ids);
         }
-        Reply found = read(reading, now);
+        Reply found = read(reading);
         if (found instanceof Reply.NoSequence) {
             throw new NotYet();
         }

@@ -1,6 +1,15 @@
 package dev.quorate.kv.state;
 
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -11,6 +20,82 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes commands on parts of strings, on their bits, and on numbers with fractions.
 final class StringParts {
+    private static final CommandFamily<CallHandler<StringParts>> STRING =
+            new CommandFamily<>(CommandGroup.STRING);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CallHandler<StringParts>>> COMMANDS =
+            List.of(
+                    STRING.read("bitcount", -2)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .doc("2.6.0", "O(N)", "Counts the bits that are 1.")
+                            .runs(StringParts::countBits),
+                    STRING.write("bitfield", -2, DENYOOM)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .emits(KeyEvent.SETBIT)
+                            .doc("3.2.0", "O(N)", "Reads and writes integers of any width.")
+                            .runs(strings -> strings.fields(/* mayWrite= */ true)),
+                    STRING.read("bitfield_ro", -2, FAST)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .doc("6.0.0", "O(N)", "Reads integers of any width.")
+                            .runs(strings -> strings.fields(/* mayWrite= */ false)),
+                    STRING.write("bitop", -4, DENYOOM)
+                            .keys(2, -1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .emits(KeyEvent.SET)
+                            .doc("2.6.0", "O(N)", "Combines the bits of strings.")
+                            .runs(StringParts::combine),
+                    STRING.read("bitpos", -3)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .doc("2.8.7", "O(N)", "Finds the first bit that is 0 or 1.")
+                            .runs(StringParts::bitPosition),
+                    STRING.read("getbit", 3, FAST)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .doc("2.2.0", "O(1)", "Answers a bit.")
+                            .runs(StringParts::getBit),
+                    STRING.write("incrbyfloat", 3, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.INCRBYFLOAT)
+                            .doc("2.6.0", "O(1)", "Adds a number with a fraction.")
+                            .runs(StringParts::increment),
+                    STRING.write("setbit", 4, DENYOOM)
+                            .key(1)
+                            .alsoIn(AclCategory.BITMAP)
+                            .notIn(AclCategory.STRING)
+                            .since(V2)
+                            .emits(KeyEvent.SETBIT)
+                            .doc("2.2.0", "O(N)", "Sets a bit and answers the one before.")
+                            .runs(StringParts::setBit),
+                    STRING.write("setrange", 4, DENYOOM)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.SETRANGE)
+                            .doc("2.2.0", "O(N)", "Replaces a part of the value of a key.")
+                            .runs(StringParts::setRange));
+
+    static final String TOO_LONG = "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
+
+    /// Longest string of Redis.
+    private static final long REDIS_BYTES_MAX = 1 << 29;
+
     private static final int FLOAT_BYTES_MAX = 255;
     private static final String NO_FLOAT = "ERR value is not a valid float";
 
@@ -18,48 +103,49 @@ final class StringParts {
     private static final int FRACTION_DIGITS = 17;
 
     private final Keyspace keys;
+    private final Words words;
+    private final long now;
+    private final int valueBytesMax;
     private final Elements elements;
     private final BitFields bitFields;
 
-    StringParts(Keyspace keys) {
-        this.keys = keys;
+    StringParts(Invocation call) {
+        this.keys = call.keys();
+        this.words = call.words();
+        this.now = call.now();
+        this.valueBytesMax = call.valueBytesMax();
         this.elements = new Elements(keys);
         this.bitFields = new BitFields(keys);
     }
 
-    /// @param valueBytesMax longest value, in bytes
-    Reply execute(Words words, int valueBytesMax, long now) {
-        return switch (words.name()) {
-            case "incrbyfloat" -> {
-                Bytes key = words.next();
-                Cell old = elements.find(key, Cell.STRING, now);
-                String sum = sum(old == null ? null : old.value(), words.next(), NO_FLOAT);
-                put(key, old, Bytes.utf8(sum));
-                yield Reply.text(sum);
-            }
-            case "setrange" -> setRange(words, valueBytesMax, now);
-            case "setbit" -> setBit(words, valueBytesMax, now);
-            case "getbit" -> {
-                Bytes key = words.next();
-                long offset = bitOffset(words, Integer.MAX_VALUE);
-                yield new Reply.Int(bit(value(key, now), offset));
-            }
-            case "bitcount" -> {
-                byte[] value = value(words.next(), now);
-                Bits range = words.hasMore() ? bits(words, value.length, true) : all(value);
-                words.end();
-                long count = 0;
-                keys.work().bytes(range.last() - range.first());
-                for (long i = range.first(); i <= range.last(); i++) {
-                    count += bit(value, i);
-                }
-                yield new Reply.Int(count);
-            }
-            case "bitpos" -> bitPosition(words, now);
-            case "bitfield", "bitfield_ro" -> bitFields.execute(words, valueBytesMax, now);
-            case "bitop" -> combine(words, now);
-            default -> throw new IllegalStateException("unknown command: " + words.name());
-        };
+    private Reply increment() {
+        Bytes key = words.next();
+        Cell old = elements.find(key, Cell.STRING, now);
+        String sum = sum(old == null ? null : old.value(), words.next(), NO_FLOAT);
+        put(key, old, Bytes.utf8(sum));
+        return Reply.text(sum);
+    }
+
+    private Reply getBit() {
+        Bytes key = words.next();
+        long offset = bitOffset(words, Integer.MAX_VALUE);
+        return new Reply.Int(bit(value(key), offset));
+    }
+
+    private Reply countBits() {
+        byte[] value = value(words.next());
+        Bits range = words.hasMore() ? bits(words, value.length, true) : all(value);
+        words.end();
+        long count = 0;
+        keys.work().bytes(range.last() - range.first());
+        for (long i = range.first(); i <= range.last(); i++) {
+            count += bit(value, i);
+        }
+        return new Reply.Int(count);
+    }
+
+    private Reply fields(boolean mayWrite) {
+        return bitFields.execute(words, mayWrite, valueBytesMax, now);
     }
 
     /// Adds two decimal numbers.
@@ -91,7 +177,7 @@ final class StringParts {
         }
     }
 
-    private byte[] value(Bytes key, long now) {
+    private byte[] value(Bytes key) {
         Cell cell = elements.find(key, Cell.STRING, now);
         return cell == null ? new byte[0] : cell.value().toByteArray();
     }
@@ -100,19 +186,21 @@ final class StringParts {
         keys.put(key, new Cell(value, old == null ? Cell.NEVER : old.expiryMicros()));
     }
 
-    private Reply setRange(Words words, int valueBytesMax, long now) {
+    private Reply setRange() {
         Bytes key = words.next();
         long offset = words.integer();
         if (offset < 0) {
             throw new RefusedWrite("ERR offset is out of range");
         }
         Bytes part = words.next();
-        byte[] old = value(key, now);
+        byte[] old = value(key);
         if (part.isEmpty()) {
             return new Reply.Int(old.length);
         }
         if (offset + part.length() > valueBytesMax || offset > valueBytesMax) {
-            throw new RefusedWrite("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+            throw offset > REDIS_BYTES_MAX - part.length()
+                    ? new RefusedWrite(TOO_LONG)
+                    : new LimitExceeded(TOO_LONG);
         }
         byte[] value = Arrays.copyOf(old, Math.max(old.length, (int) offset + part.length()));
         part.asBuffer().get(value, (int) offset, part.length());
@@ -128,8 +216,11 @@ final class StringParts {
         } catch (RefusedWrite e) {
             throw new RefusedWrite(error);
         }
-        if (offset < 0 || offset >= 8L * Math.min(valueBytesMax, 1 << 29)) {
+        if (offset < 0 || offset >= 8L * REDIS_BYTES_MAX) {
             throw new RefusedWrite(error);
+        }
+        if (offset >= 8L * valueBytesMax) {
+            throw new LimitExceeded(error);
         }
         return offset;
     }
@@ -140,14 +231,14 @@ final class StringParts {
         return at >= value.length ? 0 : (value[at] >> (7 - (offset & 7))) & 1;
     }
 
-    private Reply setBit(Words words, int valueBytesMax, long now) {
+    private Reply setBit() {
         Bytes key = words.next();
         long offset = bitOffset(words, valueBytesMax);
         String bit = words.next().toUtf8();
         if (!bit.equals("0") && !bit.equals("1")) {
             throw new RefusedWrite("ERR bit is not an integer or out of range");
         }
-        byte[] old = value(key, now);
+        byte[] old = value(key);
         int at = (int) (offset >> 3);
         byte[] value = Arrays.copyOf(old, Math.max(old.length, at + 1));
         int mask = 1 << (7 - (offset & 7));
@@ -184,9 +275,9 @@ final class StringParts {
         return isBits ? new Bits(from, to) : new Bits(8 * from, 8 * to + 7);
     }
 
-    private Reply bitPosition(Words words, long now) {
+    private Reply bitPosition() {
         Bytes key = words.next();
-        byte[] value = value(key, now);
+        byte[] value = value(key);
         long wanted = words.integer();
         if (wanted != 0 && wanted != 1) {
             throw new RefusedWrite("ERR The bit argument must be 1 or 0.");
@@ -213,7 +304,7 @@ final class StringParts {
         return new Reply.Int(isMissing ? 0 : isOpen ? 8L * value.length : -1);
     }
 
-    private Reply combine(Words words, long now) {
+    private Reply combine() {
         String operation = words.option();
         Bytes target = words.next();
         List<Bytes> from = words.rest();
@@ -224,12 +315,12 @@ final class StringParts {
             throw new RefusedWrite("ERR BITOP NOT must be called with a single source key.");
         }
         // one at a time: a short request may name a long value many times
-        byte[] result = value(from.getFirst(), now);
+        byte[] result = value(from.getFirst());
         for (int i = 0; operation.equals("not") && i < result.length; i++) {
             result[i] = (byte) ~result[i];
         }
         for (Bytes key : from.subList(1, from.size())) {
-            byte[] other = value(key, now);
+            byte[] other = value(key);
             result = Arrays.copyOf(result, Math.max(result.length, other.length));
             keys.work().bytes(8L * result.length);
             keys.work().check();

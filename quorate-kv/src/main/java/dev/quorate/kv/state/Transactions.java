@@ -42,8 +42,8 @@ final class Transactions {
             answers.add(
                     bytes <= Limits.ANSWER_BYTES_MAX
                             ? answer
-                            : new Reply.Failure(
-                                    "ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes"));
+                            : keys.semantics()
+                                    .reply(LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX)));
         }
         return new Reply.Sequence(answers);
     }

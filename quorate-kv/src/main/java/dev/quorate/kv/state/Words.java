@@ -15,8 +15,9 @@ final class Words {
         this.all = all;
     }
 
-    String name() {
-        return all.getFirst().toUtf8();
+    /// The word after a valid number at `position` and that many keys.
+    static Bytes afterCounted(List<Bytes> request, int position) {
+        return request.get(position + 1 + (int) Decimal.parse(request.get(position)).orElseThrow());
     }
 
     boolean hasMore() {

@@ -104,16 +104,16 @@ final class Work {
 
     /// Called before a command changes anything.
     ///
-    /// @throws RefusedWrite if no steps are left, or too much was written
+    /// @throws LimitExceeded if no steps are left, or too much was written
     void check() {
         if (keptBytes > KEPT_BYTES_MAX) {
-            throw new RefusedWrite(
+            throw new LimitExceeded(
                     "ERR a transaction or script can write at most "
                             + KEPT_BYTES_MAX
                             + " bytes: divide it into smaller ones");
         }
         if (left < 0) {
-            throw new RefusedWrite(
+            throw new LimitExceeded(
                     "ERR too much work for one command, script or transaction: divide it into"
                             + " smaller ones");
         }

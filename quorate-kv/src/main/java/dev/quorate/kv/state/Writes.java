@@ -16,6 +16,7 @@ import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,25 +33,41 @@ final class Writes {
 
     private final Keyspace keys;
     private final Hashes hashes;
-    private final Calls calls;
 
     Writes(Keyspace keys) {
         this.keys = keys;
         this.hashes = new Hashes(keys);
-        this.calls = new Calls(keys);
     }
 
-    /// Executes one write at the log time of its entry.
-    Reply execute(KvWrite write, long stampMicros) {
+    /// Executes the write of an entry at its log time.
+    Reply apply(KvWrite write, long stampMicros) {
+        // the others check their limits before they change anything
+        boolean mayEndLate =
+                write instanceof KvWrite.Call
+                        || write instanceof KvWrite.RunScript
+                        || write instanceof KvWrite.Transaction;
+        try {
+            return mayEndLate
+                    ? keys.atomically(() -> execute(write, stampMicros))
+                    : execute(write, stampMicros);
+        } catch (LimitExceeded limit) {
+            return write instanceof KvWrite.Transaction
+                    ? new Reply.Failure(
+                            "EXECABORT Transaction discarded because of: " + limit.getMessage())
+                    : limit.reply();
+        }
+    }
+
+    private Reply execute(KvWrite write, long stampMicros) {
         try {
             return perform(write, stampMicros);
         } catch (RefusedWrite refused) {
-            return new Reply.Failure(String.valueOf(refused.getMessage()));
+            return keys.semantics().reply(refused);
         }
     }
 
     private Reply perform(KvWrite write, long stampMicros) {
-        keys.causedBy(write);
+        keys.emits(_ -> List.of());
         return switch (write) {
             case KvWrite.Set set -> set(set, stampMicros);
             case KvWrite.SetIf set -> setIf(set, stampMicros);
@@ -79,9 +96,9 @@ final class Writes {
                     hashes.delete(key, names, stampMicros);
             case KvWrite.HashIncrement increment -> hashes.increment(increment, stampMicros);
             case KvWrite.Clear clear -> new KeyPages(keys).clear(clear, stampMicros);
-            case KvWrite.Call(DataCall call) -> calls.execute(call, stampMicros, stampMicros);
+            case KvWrite.Call(DataCall call) -> new Calls(keys).execute(call, stampMicros);
             case KvWrite.RunScript(ScriptCall call) ->
-                    Scripts.run(keys.work(), call, steps(stampMicros), true, stampMicros);
+                    Scripts.run(keys, call, steps(stampMicros), true, stampMicros);
             case KvWrite.Transaction transaction ->
                     new Transactions(keys).execute(transaction, steps(stampMicros), stampMicros);
         };
@@ -100,12 +117,13 @@ final class Writes {
                             queries.answer(query, stampMicros, stampMicros);
                 };
             } catch (RefusedWrite refused) {
-                return new Reply.Failure(String.valueOf(refused.getMessage()));
+                return keys.semantics().reply(refused);
             }
         };
     }
 
     private Reply set(KvWrite.Set set, long now) {
+        emitsSet(set.expiry());
         Cell old = keys.live(set.key(), now);
         if (set.answer() == KvWrite.Answer.OLD && Cell.isNoString(old)) {
             return WRONG_TYPE;
@@ -127,6 +145,7 @@ final class Writes {
     }
 
     private Reply setIf(KvWrite.SetIf set, long now) {
+        emitsSet(set.expiry());
         Cell old = keys.live(set.key(), now);
         if (Cell.isNoString(old)) {
             return WRONG_TYPE;
@@ -141,6 +160,14 @@ final class Writes {
         return holds ? Reply.OK : Reply.NIL;
     }
 
+    private void emitsSet(Expiry expiry) {
+        if (expiry instanceof Expiry.Never || expiry instanceof Expiry.Keep) {
+            keys.emits(_ -> List.of(KeyEvent.SET));
+        } else {
+            keys.emits(_ -> List.of(KeyEvent.SET, KeyEvent.EXPIRE));
+        }
+    }
+
     private Reply delete(List<Bytes> deleted, long now) {
         long count = 0;
         for (Bytes key : deleted) {
@@ -153,6 +180,7 @@ final class Writes {
     }
 
     private Reply increment(Bytes key, long delta, long now) {
+        keys.emits(KeyEvent.INCRBY);
         Cell old = keys.live(key, now);
         if (Cell.isNoString(old)) {
             return WRONG_TYPE;
@@ -174,6 +202,7 @@ final class Writes {
     }
 
     private Reply append(Append append, long now) {
+        keys.emits(KeyEvent.APPEND);
         Cell old = keys.live(append.key(), now);
         if (Cell.isNoString(old)) {
             return WRONG_TYPE;
@@ -181,8 +210,7 @@ final class Writes {
         Bytes head = old == null ? Bytes.EMPTY : old.value();
         long length = (long) head.length() + append.suffix().length();
         if (length > append.maxBytes()) {
-            return new Reply.Failure(
-                    "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+            throw new LimitExceeded(StringParts.TOO_LONG);
         }
         ByteBuffer joined = ByteBuffer.allocate((int) length);
         head.writeTo(joined);
@@ -192,6 +220,7 @@ final class Writes {
     }
 
     private Reply setMany(List<Bytes> keysAndValues, Condition condition, long now) {
+        keys.emits(KeyEvent.SET);
         boolean anyLive = false;
         for (int i = 0; i < keysAndValues.size(); i += 2) {
             anyLive |= keys.live(keysAndValues.get(i), now) != null;
@@ -215,6 +244,7 @@ final class Writes {
     }
 
     private Reply getAndExpire(Bytes key, Expiry expiry, long now) {
+        keys.emits(expiry instanceof Expiry.Never ? KeyEvent.PERSIST : KeyEvent.EXPIRE);
         Cell old = keys.live(key, now);
         if (Cell.isNoString(old)) {
             return WRONG_TYPE;
@@ -226,6 +256,7 @@ final class Writes {
     }
 
     private Reply expire(Expire expire, long now) {
+        keys.emits(KeyEvent.EXPIRE);
         Cell old = keys.live(expire.key(), now);
         if (old == null
                 || (expire.onlyIfNone() && old.expires())
@@ -246,6 +277,7 @@ final class Writes {
     }
 
     private Reply persist(Bytes key, long now) {
+        keys.emits(KeyEvent.PERSIST);
         Cell old = keys.live(key, now);
         if (old == null || !old.expires()) {
             return new Reply.Int(0);

@@ -33,21 +33,20 @@ class CompatibilityPageTest {
     private static String page() {
         StringBuilder page = new StringBuilder(INTRODUCTION).append(limits());
         TreeMap<String, List<CommandSpec>> groups =
-                new CommandTable()
-                        .all().stream()
-                                .sorted(Comparator.comparing(CommandSpec::name))
-                                .collect(
-                                        Collectors.groupingBy(
-                                                CommandSpec::group,
-                                                TreeMap::new,
-                                                Collectors.toList()));
+                CommandTable.ALL.all().stream()
+                        .sorted(Comparator.comparing(CommandSpec::name))
+                        .collect(
+                                Collectors.groupingBy(
+                                        spec -> spec.group().text(),
+                                        TreeMap::new,
+                                        Collectors.toList()));
         groups.forEach((group, specs) -> {
             page.append("\n### ").append(group).append("\n\n");
             page.append("| command | what it does | different here |\n|---|---|---|\n");
             for (CommandSpec spec : specs) {
                 page.append("| `").append(spec.name().toUpperCase(Locale.ROOT));
-                page.append("` | ").append(spec.summary()).append(" | ");
-                page.append(spec.difference()).append(" |\n");
+                page.append("` | ").append(spec.doc().summary()).append(" | ");
+                page.append(spec.doc().difference()).append(" |\n");
             }
         });
         return page.toString();

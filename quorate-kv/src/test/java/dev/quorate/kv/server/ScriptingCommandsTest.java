@@ -52,7 +52,6 @@ class ScriptingCommandsTest {
             "return redis.call('GET', 'elsewhere')",
             "-ERR Script attempted to access a key outside of"
                     + " the slot of its KEYS; put the common part of their names in braces"
-                    + AT
         },
         {"return redis.call('GET', '{t}b')", "(nil)"},
         {

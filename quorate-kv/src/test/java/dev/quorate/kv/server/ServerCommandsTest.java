@@ -264,11 +264,11 @@ class ServerCommandsTest {
 
     @Test
     void commandsAreDescribed() throws IOException {
-        int count = new CommandTable().all().size();
+        int count = CommandTable.ALL.all().size();
         assertThat(client.call("COMMAND COUNT")).isEqualTo(":" + count);
         assertThat(client.call("COMMAND INFO get nothing"))
                 .isEqualTo(
-                        "[[get, :2, [+readonly, +fast], :1, :1, :1, [+@string, +@fast, +@read], [],"
+                        "[[get, :2, [+readonly, +fast], :1, :1, :1, [+@read, +@string, +@fast], [],"
                                 + " [], []], (nil)]");
         assertThat(client.call("COMMAND INFO dbsize"))
                 .contains("[request_policy:all_shards, response_policy:agg_sum]");
@@ -296,7 +296,7 @@ class ServerCommandsTest {
         ClientRegistry clients = new ClientRegistry(cluster, options);
         CommandDispatcher dispatcher =
                 new CommandDispatcher(cluster, options, clients, options.listeners().getFirst());
-        for (CommandSpec spec : new CommandTable().all()) {
+        for (CommandSpec spec : CommandTable.ALL.all()) {
             ClientSession session =
                     new ClientSession(1, ListenerRole.CLUSTER, clients.users(), "", "", 0);
             List<Bytes> request = new ArrayList<>();

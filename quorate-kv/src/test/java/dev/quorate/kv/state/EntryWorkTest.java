@@ -11,6 +11,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,8 +59,8 @@ class EntryWorkTest {
     /// Clients and scripts once used the same positions, which the other replicas do not have.
     @Test
     void cursorsInScriptsDoNotDependOnWhatClientsHaveRead() {
-        TestMachine leader = new TestMachine();
-        TestMachine follower = new TestMachine();
+        TestMachine leader = new TestMachine().inVersion(ClusterVersion.V3);
+        TestMachine follower = new TestMachine().inVersion(ClusterVersion.V3);
         List<TestMachine> both = List.of(leader, follower);
         String members =
                 IntStream.range(0, 300).mapToObj(String::valueOf).collect(Collectors.joining(" "));
@@ -88,6 +89,7 @@ class EntryWorkTest {
         long inTheYear2065 = Long.MAX_VALUE - 3_000_000_000_000L;
         Reply answer =
                 new TestMachine()
+                        .inVersion(ClusterVersion.V3)
                         .write(
                                 script(
                                         "return redis.call('pexpire', KEYS[1], ARGV[1])",
@@ -101,6 +103,7 @@ class EntryWorkTest {
         List<Reply> answers =
                 items(
                         new TestMachine()
+                                .inVersion(ClusterVersion.V3)
                                 .write(
                                         new KvWrite.Transaction(
                                                 List.of(), Collections.nCopies(5_000, endless))));
@@ -115,6 +118,7 @@ class EntryWorkTest {
         List<Reply> answers =
                 items(
                         new TestMachine()
+                                .inVersion(ClusterVersion.V3)
                                 .write(
                                         new KvWrite.Transaction(
                                                 List.of(), Collections.nCopies(1_000, counting))));
@@ -125,7 +129,7 @@ class EntryWorkTest {
 
     @Test
     void elementsThatCommandsReadCountAsSteps() {
-        TestMachine test = new TestMachine();
+        TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
         List<Bytes> words = new ArrayList<>(List.of(Bytes.utf8("rpush"), Bytes.utf8("k")));
         words.addAll(Collections.nCopies(100_000, Bytes.utf8("x")));
         test.write(new KvWrite.Call(call(words.toArray(Bytes[]::new))));
@@ -152,7 +156,7 @@ class EntryWorkTest {
                 "'setbit', '{k}v', i, 1      | too much work",
             })
     void scriptsWriteLimitedAmounts(String command, String error) {
-        TestMachine test = new TestMachine();
+        TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
         Reply answer =
                 test.write(
                         script(
@@ -168,8 +172,8 @@ class EntryWorkTest {
     /// The changes of a long batch are written before its end.
     @Test
     void largeBatchHasTheSameResultAsItsEntries() {
-        TestMachine together = new TestMachine();
-        TestMachine single = new TestMachine();
+        TestMachine together = new TestMachine().inVersion(ClusterVersion.V3);
+        TestMachine single = new TestMachine().inVersion(ClusterVersion.V3);
         List<Command> batch = new ArrayList<>();
         List<Bytes> results = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
@@ -186,7 +190,7 @@ class EntryWorkTest {
     /// The end of such a range is before its start.
     @Test
     void emptyRangesGiveNoStepsBack() {
-        TestMachine test = new TestMachine();
+        TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
         test.write(new KvWrite.Call(call("setrange k 1000000 x")));
         KvWrite.RunScript count =
                 script("for i = 1, 5000 do redis.call('bitcount', KEYS[1], -1, -2) end return 1");
@@ -202,7 +206,7 @@ class EntryWorkTest {
 
     @Test
     void longValueMayBeNamedManyTimes() {
-        TestMachine test = new TestMachine();
+        TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
         test.write(new KvWrite.Call(call("setrange k 1000000 x")));
         List<Bytes> words = new ArrayList<>();
         Stream.of("bitop", "or", "k").map(Bytes::utf8).forEach(words::add);

@@ -7,8 +7,9 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.DataRequests;
+import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -188,14 +189,14 @@ class RandomCommandsTest {
         while (words.size() < size) {
             words.add(random.nextInt(8) == 0 ? any(random, KEYS) : any(random, ARGUMENTS));
         }
-        int last = spec.lastKey() < 0 ? size + spec.lastKey() : spec.lastKey();
-        for (int i = spec.firstKey(); i > 0 && i <= last; i += spec.step()) {
+        KeySpec.Range keys = spec.keySpec().fixed();
+        int last = keys.last() < 0 ? size + keys.last() : keys.last();
+        for (int i = keys.first(); i > 0 && i <= last; i += keys.step()) {
             words.set(i, any(random, KEYS));
         }
-        if (spec.group().equals("stream")) {
+        if (spec.group() == CommandGroup.STREAM) {
             useStreams(random, spec, words);
-        } else if (spec.flags().contains("movablekeys")) {
-            int position = spec.flags().contains("blocking") ? 2 : 1;
+        } else if (spec.keySpec() instanceof KeySpec.Counted(int position, _)) {
             words.set(position, Bytes.utf8("1"));
             words.set(position + 1, any(random, KEYS));
         }
@@ -212,8 +213,7 @@ class RandomCommandsTest {
         if (spec.name().equals("xgroup") || spec.name().equals("xinfo")) {
             words.set(1, any(random, SUBCOMMANDS));
         }
-        if (spec.firstKey() == 0) {
-            boolean hasGroup = spec.name().equals("xreadgroup");
+        if (spec.keySpec() instanceof KeySpec.AfterStreams(boolean hasGroup)) {
             String line = hasGroup ? "group a " + random.nextInt(3) + " streams" : "streams";
             words.subList(1, words.size()).clear();
             Stream.of(line.split(" ", -1)).map(Bytes::utf8).forEach(words::add);

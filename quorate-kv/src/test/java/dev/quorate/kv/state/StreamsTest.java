@@ -7,6 +7,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ class StreamsTest {
     private static final int SLOT = KeySlot.of(Bytes.utf8("k").toByteArray());
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
-    private final TestMachine test = new TestMachine();
+    private final TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
 
     private Reply write(String line) {
         List<Bytes> words = Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList();

@@ -12,6 +12,7 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import java.util.HexFormat;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 final class TestMachine {
     final Engine engine;
     final KvStateMachine machine;
+    private int version = ClusterVersion.LATEST;
     private long index;
     private long stampMicros = 1_000_000;
 
@@ -42,7 +44,7 @@ final class TestMachine {
     }
 
     Reply write(KvWrite write) {
-        return raw(WriteCodec.encode(write));
+        return raw(WriteCodec.encode(write, version));
     }
 
     Reply raw(Bytes command) {
@@ -56,6 +58,12 @@ final class TestMachine {
 
     Command next(Bytes command) {
         return new Command(++index, ++stampMicros, command);
+    }
+
+    /// Sets the cluster version of the following writes.
+    TestMachine inVersion(int clusterVersion) {
+        version = clusterVersion;
+        return this;
     }
 
     /// Sets the time of the next entry.

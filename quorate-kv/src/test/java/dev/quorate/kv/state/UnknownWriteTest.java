@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Writes of a newer version.
 class UnknownWriteTest {
-    private static final Bytes NEWER_FORMAT = Bytes.wrap(new byte[] {2, 1, 0});
+    private static final Bytes NEWER_FORMAT = Bytes.wrap(new byte[] {3, 1, 0});
     private static final Bytes NEWER_OPCODE = Bytes.wrap(new byte[] {1, 127, 0});
 
     @Test

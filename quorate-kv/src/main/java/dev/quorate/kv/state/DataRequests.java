@@ -1,0 +1,127 @@
+package dev.quorate.kv.state;
+
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.Glob;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.request.ChannelUse;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.StreamReading;
+import dev.quorate.kv.request.Translation;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Translates requests with keys, of clients and of scripts, into writes and queries.
+///
+/// Scripts are executed by every replica, so a change of the translation must depend on the
+/// [Semantics] of the entry.
+public final class DataRequests {
+    /// The commands that groups execute.
+    public static final List<CommandSpec> COMMANDS = CommandCatalog.STORE.all();
+
+    private final int valueBytesMax;
+
+    /// @param valueBytesMax longest value, in bytes
+    public DataRequests(int valueBytesMax) {
+        this.valueBytesMax = valueBytesMax;
+    }
+
+    /// The command of a request; null if groups execute none of this name.
+    public static @Nullable CommandSpec find(Bytes name) {
+        return CommandCatalog.STORE.find(name, ClusterVersion.LATEST);
+    }
+
+    /// The command of a call that this build has made.
+    public static CommandSpec specOf(DataCall call) {
+        return Objects.requireNonNull(find(call.words().getFirst()));
+    }
+
+    /// Lowest cluster version in which a write may be logged, or [WriteCodec#UNKNOWN] if this build
+    /// lacks its encoding or one of its commands.
+    public static int versionOf(Bytes write) {
+        return CommandCatalog.STORE.versionOf(write);
+    }
+
+    /// Translates a request whose number of arguments is valid.
+    public Step step(CommandSpec spec, List<Bytes> request) throws RefusedException {
+        Translation translation = CommandCatalog.STORE.translation(spec);
+        if (translation != null) {
+            checkValues(request);
+            return translation.of(new Translation.Input(spec, request, valueBytesMax));
+        }
+        DataCall call = call(spec, request);
+        return spec.has(CommandFlag.READONLY)
+                ? new Step.Ask(new KvQuery.Call(call))
+                : new Step.Change(new KvWrite.Call(call));
+    }
+
+    /// The same for a command that the group parses itself. A message belongs to the slot of its
+    /// channel.
+    public DataCall call(CommandSpec spec, List<Bytes> request) throws RefusedException {
+        checkValues(request);
+        List<Bytes> keys = spec.keys(request);
+        if (spec.access().channels() == ChannelUse.FIRST) {
+            keys = request.subList(1, 2);
+            checkChannels(keys);
+        }
+        StreamReading reading = spec.reading(request);
+        if (keys.isEmpty()) {
+            throw RefusedException.because("ERR numkeys should be greater than 0");
+        }
+        // a log entry never waits
+        List<Bytes> words = new ArrayList<>(reading == null ? request : reading.withoutWaiting());
+        words.set(0, Bytes.utf8(spec.name()));
+        return new DataCall(slotOf(keys), words, valueBytesMax);
+    }
+
+    /// Refuses arguments that are too long for a value.
+    public void checkValues(List<Bytes> request) throws RefusedException {
+        if (request.stream().anyMatch(argument -> argument.length() > valueBytesMax)) {
+            throw RefusedException.limit("ERR value exceeds " + valueBytesMax + " bytes");
+        }
+    }
+
+    /// The slot of all keys.
+    public static int slotOf(List<Bytes> keys) throws RefusedException {
+        checkLengths(keys);
+        int slot = -1;
+        for (Bytes key : keys) {
+            int own = KeySlot.of(key.toByteArray());
+            if (slot >= 0 && slot != own) {
+                throw RefusedException.limit(
+                        "CROSSSLOT Keys in request don't hash to the same slot");
+            }
+            slot = own;
+        }
+        return slot;
+    }
+
+    /// Refuses channels and their patterns that are too long: each message is compared with all
+    /// patterns.
+    public static void checkChannels(List<Bytes> names) throws RefusedException {
+        for (Bytes name : names) {
+            if (name.length() > Glob.BYTES_MAX) {
+                throw RefusedException.limit(
+                        "ERR channel or pattern exceeds " + Glob.BYTES_MAX + " bytes");
+            }
+        }
+    }
+
+    /// Refuses keys that are too long.
+    public static void checkLengths(List<Bytes> keys) throws RefusedException {
+        for (Bytes key : keys) {
+            if (key.length() > Limits.KEY_BYTES_MAX) {
+                throw RefusedException.limit("ERR key exceeds " + Limits.KEY_BYTES_MAX + " bytes");
+            }
+        }
+    }
+}

@@ -23,6 +23,7 @@
     <module>quorate-node</module>
     <module>quorate-kv</module>
     <module>quorate-sim</module>
+    <module>quorate-kv-sim</module>
     <module>quorate-app</module>
     <module>quorate-bench</module>
     <module>quorate-peers</module>

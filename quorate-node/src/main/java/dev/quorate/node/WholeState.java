@@ -32,7 +32,8 @@ public final class WholeState {
     public static final class Failed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Failed(String sentence) {
+        /// Creates the failure.
+        public Failed(String sentence) {
             super(sentence);
         }
     }

@@ -5,6 +5,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
 
 /// An application in a simulated cluster: its state machines, and the code that runs beside the
 /// core of each node and sends it requests.
@@ -23,6 +24,12 @@ public interface SimApplication {
 
     /// The core of a process has emitted an effect.
     void effect(NodeId node, NodeEffect effect);
+
+    /// Lets the application keep a message from the network, to deliver it with [SimCluster#post]
+    /// at a worse moment.
+    ///
+    /// @return whether it has taken the message
+    boolean delays(NodeId from, NodeId to, PeerMessage message);
 
     /// A process has crashed.
     void crashed(NodeId node);

@@ -310,7 +310,11 @@ final class SimNode implements SimNetwork.Endpoint {
             case NodeEffect.ForJournal work -> lanes().submit(work);
             case NodeEffect.ForStateMachine work -> lanes().submit(work);
             case NodeEffect.ForMetadata work -> lanes().submit(work);
-            case NodeEffect.Send(NodeId to, PeerMessage message) -> network.send(id, to, message);
+            case NodeEffect.Send(NodeId to, PeerMessage message) -> {
+                if (world.application == null || !world.application.delays(id, to, message)) {
+                    network.send(id, to, message);
+                }
+            }
             case NodeEffect.Reply reply -> clients.reply(id, reply);
             case NodeEffect.MetadataChanged(var _, var after) -> {
                 if (storage.updateFrom(after)) {

@@ -62,6 +62,18 @@ public sealed interface ExportRequest {
     record Page(boolean isKnown, Bytes next, Bytes rows) {
         static final Page UNKNOWN = new Page(false, Bytes.EMPTY, Bytes.EMPTY);
 
+        /// Number of keys among the rows.
+        public int keys() {
+            int keys = 0;
+            BytesReader in = new BytesReader(rows);
+            while (in.hasMore()) {
+                keys += Rows.isData(in.bytes()) ? 1 : 0;
+                in.u8();
+                in.bytes();
+            }
+            return keys;
+        }
+
         Bytes encode() {
             return new BytesWriter().u8(isKnown ? 1 : 0).bytes(next).bytes(rows).finish();
         }

@@ -146,7 +146,7 @@ public final class ClusterRecovery {
         }
     }
 
-    static void write(Journal journal, GroupStep step) {
+    public static void write(Journal journal, GroupStep step) {
         GroupId group = step.group();
         ReplicaId hosted = journal.hosted(group);
         boolean isCreated = step.isNew() && !step.leader().replica().equals(hosted);

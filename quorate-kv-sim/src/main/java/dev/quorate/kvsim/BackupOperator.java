@@ -1,0 +1,179 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.kv.backup.StoreExport;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.StateRestore;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.WholeState;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Takes backups and restores them, with the production steps, on any node and whatever else is
+/// going on.
+final class BackupOperator {
+    private record Backup(
+            String name,
+            List<List<Bytes>> pieces,
+            long stampMicros,
+            List<ShardHistory.State> content) {}
+
+    private final SimStore store;
+    private final List<Backup> backups = new ArrayList<>();
+    private int running;
+
+    BackupOperator(SimStore store) {
+        this.store = store;
+    }
+
+    void act() {
+        if (running > (store.random.chance(0.3) ? 1 : 0)) {
+            return;
+        }
+        if (unfinished() != null && store.random.chance(0.7)) {
+            finish();
+        } else if (backups.isEmpty() || store.random.chance(0.6)) {
+            // a large set, whose removal takes many entries
+            RedisCall fill =
+                    store.commands.call(
+                            RedisCall.Kind.WRITE,
+                            store.random.pick(CommandMix.VSHARDS),
+                            "sadd @e" + " N".repeat(1 + store.random.nextInt(60)));
+            after(fill, this::backUp);
+        } else {
+            Backup backup = backups.getLast();
+            store.isQuiet = store.random.chance(0.8);
+            after(RedisCall.FLUSHALL, process -> restore(process, backup));
+            store.cluster.after(store.random.nextLong(400_000_000), () -> store.isQuiet = false);
+        }
+    }
+
+    private void after(RedisCall call, Consumer<StoreProcess> operation) {
+        running++;
+        store.admin.send(
+                List.of(call),
+                _ ->
+                        store.cluster.after(
+                                0,
+                                () -> {
+                                    running--;
+                                    run(operation);
+                                }));
+    }
+
+    /// What has not ended yet; empty for nothing. Repeats or cancels an interrupted restore.
+    String settle() {
+        if (running == 0 && unfinished() != null) {
+            finish();
+        }
+        return running > 0 || unfinished() != null ? "a backup or restore" : "";
+    }
+
+    private @Nullable Backup unfinished() {
+        MetadataView view = store.cluster.view();
+        String restore = view == null ? "" : view.settings().getOrDefault("cluster.restoring", "");
+        return backups.stream()
+                .filter(backup -> restore.startsWith(backup.name()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void finish() {
+        Backup backup = Objects.requireNonNull(unfinished());
+        run(process -> restore(process, backup));
+    }
+
+    private void run(Consumer<StoreProcess> operation) {
+        StoreProcess process = store.anyProcess();
+        if (process == null) {
+            return;
+        }
+        running++;
+        process.spawn(() -> {
+            try {
+                operation.accept(process);
+            } catch (WholeState.Failed | RejectedException | UnknownException failed) {
+                store.cluster.event(
+                        "an operation on " + process.id + " failed: " + failed.getMessage());
+                process.sleep(50_000_000);
+            } finally {
+                running--;
+            }
+        });
+    }
+
+    private static StoreExport export(StoreProcess process) {
+        return new StoreExport(process.node.wholeState(), process.node::group, process);
+    }
+
+    private void backUp(StoreProcess process) {
+        int pieceBytes = store.random.pick(List.of(300, 2_000));
+        try (StoreExport.Cut cut = export(process).cut()) {
+            List<List<Bytes>> pieces = new ArrayList<>();
+            for (VShardId vshard : CommandMix.VSHARDS) {
+                pieces.add(new ArrayList<>());
+                cut.pieces(vshard, pieceBytes).forEachRemaining(pieces.getLast()::add);
+            }
+            Backup backup =
+                    new Backup(
+                            Long.toHexString(cut.number()),
+                            pieces,
+                            cut.stampMicros(),
+                            Objects.requireNonNull(store.oracle.cuts.get(cut.number())));
+            verify(backup);
+            backups.add(backup);
+            store.count("backups");
+        }
+    }
+
+    /// A backup holds all vShards as they were at one moment.
+    private void verify(Backup backup) {
+        long micros = store.oracle.laterMicros();
+        for (VShardId vshard : CommandMix.VSHARDS) {
+            StoreMachine loaded =
+                    new StoreMachine(
+                            new GroupId(1),
+                            store.sizes,
+                            StoreMachine.Observer.NONE,
+                            new SimEngine());
+            long index = 0;
+            for (Bytes piece : backup.pieces().get(vshard.value())) {
+                index++;
+                loaded.apply(
+                        List.of(
+                                new StateMachine.Command(
+                                        index, index, loaded.loading(piece, List.of()))));
+            }
+            List<RedisCall> reads = store.commands.whole(vshard);
+            List<String> found = store.oracle.direct.read(loaded, reads, micros);
+            List<String> expected = backup.content().get(vshard.value()).replies(reads, micros);
+            if (!found.equals(expected)) {
+                throw store.cluster.unsafe(
+                        "a backup of %s holds %s instead of %s".formatted(vshard, found, expected));
+            }
+        }
+    }
+
+    private void restore(StoreProcess process, Backup backup) {
+        StateRestore restore = process.node.restore();
+        long number = restore.begin(backup.name(), export(process)::requireEmpty);
+        store.oracle.restores.put(number, backup.content());
+        for (VShardId vshard : CommandMix.VSHARDS) {
+            restore.load(number, vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
+        }
+        restore.end();
+        for (VShardId vshard : CommandMix.VSHARDS) {
+            if (store.oracle.restored.getOrDefault(vshard, 0L) < number) {
+                throw store.cluster.unsafe("a restore reports success without " + vshard);
+            }
+        }
+        store.count("restores");
+    }
+}

@@ -1,0 +1,139 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.sim.Prng;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Random Redis commands on a few keys of each type.
+final class CommandMix {
+    /// The vShards that have keys.
+    static final List<VShardId> VSHARDS = VShardId.all().subList(0, 4);
+
+    /// Keys expire within this time, or long after a run.
+    static final int TTL_MILLIS_MAX = 300;
+
+    private static final List<String> TAGS = VSHARDS.stream().map(CommandMix::tag).toList();
+
+    /// Commands by type. `@` begins a key, `V` is a new value, `N` a new number, `I` a small one,
+    /// `T` a time to live.
+    private static final List<Family> FAMILIES =
+            List.of(
+                    new Family(
+                            "set @s V;set @s V px T;append @s N;getdel @s;incrby @n N;pexpire @n T",
+                            "get @s;get @n"),
+                    new Family(
+                            "rpush @l V;rpush @l V V V;lpush @l V;lset @l I V;lset @l I V;lpop"
+                                + " @l;ltrim @l I -1;rpoplpush @l @m;rpop @m;rename @l @m;pexpire"
+                                + " @m T",
+                            "lindex @l I;lindex @l I;lindex @m I;lrange @l 0 -1;llen @l"),
+                    new Family("lset @l I V;lset @l I V;lset @l I V;rpush @l V", "lindex @l I"),
+                    new Family(
+                            "hset @h I V;hset @h N V;hdel @h I;pexpire @h T;del @h",
+                            "hget @h I;hgetall @h;hlen @h"),
+                    new Family(
+                            "sadd @e I;sadd @e N N N N N N;sadd @e N N N N N N N N N N N N;srem @e"
+                                + " I;pexpire @e T;del @e",
+                            "sismember @e I;smembers @e;scard @e"),
+                    new Family(
+                            "zadd @z N I;zadd @z I N;zrem @z I;zpopmin @z;pexpire @z T",
+                            "zscore @z I;zrange @z 0 -1 withscores;zcard @z"),
+                    new Family(
+                            "xadd @x maxlen 4 N f V;xadd @x maxlen 9 N f V;del @x",
+                            "xrange @x - +;xlen @x"));
+
+    private static final List<String> WHOLE =
+            List.of(
+                    "get @s",
+                    "get @n",
+                    "lrange @l 0 -1",
+                    "lrange @m 0 -1",
+                    "hgetall @h",
+                    "smembers @e",
+                    "scard @e",
+                    "zrange @z 0 -1 withscores",
+                    "xrange @x - +");
+
+    private record Family(List<String> writes, List<String> reads) {
+        Family(String writes, String reads) {
+            this(List.of(writes.split(";")), List.of(reads.split(";")));
+        }
+    }
+
+    private final Prng random;
+    private final List<Family> families = new ArrayList<>(FAMILIES);
+    private long lastNumber = 100;
+
+    CommandMix(Prng random) {
+        this.random = random;
+        // one type dominates, so that its commands meet each other
+        families.addAll(Collections.nCopies(random.pick(List.of(0, 5, 30)), random.pick(FAMILIES)));
+    }
+
+    private static String tag(VShardId vshard) {
+        return IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> "{" + n + "}")
+                .filter(tag -> KeySlot.vshardOf(Bytes.utf8(tag).toByteArray()).equals(vshard))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// A read, a write, a transaction or a script.
+    RedisCall next(VShardId vshard) {
+        int choice = random.nextInt(100);
+        if (choice < 30) {
+            return call(RedisCall.Kind.READ, vshard, read());
+        }
+        if (choice < 92) {
+            return call(RedisCall.Kind.WRITE, vshard, write());
+        }
+        if (choice < 97) {
+            return call(RedisCall.Kind.WRITE, vshard, write(), read(), write());
+        }
+        return call(
+                RedisCall.Kind.WRITE,
+                vshard,
+                random.pick(
+                        List.of("eval MOVE 3 @l @m @n", "eval REFUSING 1 @n", "blpop @m 0.05")));
+    }
+
+    private String read() {
+        return random.pick(random.pick(families).reads());
+    }
+
+    private String write() {
+        return random.pick(random.pick(families).writes());
+    }
+
+    /// Reads of all that a vShard holds.
+    List<RedisCall> whole(VShardId vshard) {
+        return WHOLE.stream().map(read -> call(RedisCall.Kind.READ, vshard, read)).toList();
+    }
+
+    RedisCall call(RedisCall.Kind kind, VShardId vshard, String... patterns) {
+        List<List<String>> commands = new ArrayList<>();
+        for (String pattern : patterns) {
+            commands.add(Stream.of(pattern.split(" ")).map(word -> fill(word, vshard)).toList());
+        }
+        return new RedisCall(kind, vshard, commands);
+    }
+
+    private String fill(String word, VShardId vshard) {
+        return switch (word) {
+            case "V" -> "v" + ++lastNumber;
+            case "N" -> Long.toString(++lastNumber);
+            case "I" -> Integer.toString(random.nextInt(8));
+            case "T" ->
+                    Integer.toString(
+                            random.nextBoolean() ? 1 + random.nextInt(TTL_MILLIS_MAX) : 86_400_000);
+            case "MOVE" -> RedisModel.MOVE_SCRIPT;
+            case "REFUSING" -> RedisModel.REFUSING_SCRIPT;
+            default -> word.startsWith("@") ? TAGS.get(vshard.value()) + word.substring(1) : word;
+        };
+    }
+}

@@ -1,0 +1,234 @@
+package dev.quorate.kvsim;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What Redis would store and reply, for the commands of [CommandMix]. Shares no code with the
+/// store. Replies are in the notation of [RespChannel].
+final class RedisModel {
+    static final String NIL = "nil";
+    static final String OK = "+OK";
+
+    /// Moves the head of a list to another one, and counts that.
+    static final String MOVE_SCRIPT =
+            "local v = redis.call('lpop', KEYS[1]) if v then redis.call('rpush', KEYS[2], v)"
+                + " redis.call('incr', KEYS[3]) end return v";
+
+    /// Writes, and then replies like a node that has refused the command.
+    static final String REFUSING_SCRIPT =
+            "redis.call('incr', KEYS[1]) return redis.error_reply('TRYAGAIN by script')";
+
+    /// The content of a key. Items of hashes, sorted sets and streams are `name,value`.
+    record Value(List<String> items, long expiryMicros) {}
+
+    private final Map<String, Value> keys;
+    private final long nowMicros;
+
+    /// @param keys changed by writes; expired keys remain in it, and are ignored
+    RedisModel(Map<String, Value> keys, long nowMicros) {
+        this.keys = keys;
+        this.nowMicros = nowMicros;
+    }
+
+    /// Executes a command, or those of a transaction.
+    String execute(List<List<String>> commands) {
+        return commands.size() == 1
+                ? reply(commands.getFirst())
+                : array(commands.stream().map(this::reply).toList());
+    }
+
+    /// Number of keys that have not expired.
+    int size() {
+        return (int) keys.keySet().stream().filter(key -> live(key) != null).count();
+    }
+
+    private @Nullable Value live(String key) {
+        Value value = keys.get(key);
+        return value != null && value.expiryMicros() > nowMicros ? value : null;
+    }
+
+    private String reply(List<String> words) {
+        String name = words.getFirst();
+        String key = words.get(1);
+        List<String> arguments = words.subList(2, words.size());
+        Value old = live(key);
+        return switch (name) {
+            case "eval" -> script(key, arguments.subList(1, arguments.size()));
+            case "set" -> {
+                long expiry = arguments.size() > 1 ? after(arguments.get(2)) : Long.MAX_VALUE;
+                keys.put(key, new Value(List.of(arguments.getFirst()), expiry));
+                yield OK;
+            }
+            case "pexpire" -> {
+                if (old != null) {
+                    keys.put(key, new Value(old.items(), after(arguments.getFirst())));
+                }
+                yield count(old != null);
+            }
+            case "rename" -> {
+                if (old == null) {
+                    yield "-ERR";
+                }
+                keys.remove(key);
+                keys.put(arguments.getFirst(), old);
+                yield OK;
+            }
+            case "rpoplpush" -> {
+                String moved = reply(List.of("rpop", key));
+                if (old != null) {
+                    reply(List.of("lpush", arguments.getFirst(), moved));
+                }
+                yield moved;
+            }
+            case "blpop" -> old == null ? NIL : array(List.of(key, reply(List.of("lpop", key))));
+            default -> {
+                List<String> before = old == null ? List.of() : old.items();
+                List<String> items = new ArrayList<>(before);
+                String reply = onItems(name, items, arguments);
+                if (items.isEmpty() && old != null) {
+                    keys.remove(key);
+                } else if (!items.equals(before)) {
+                    keys.put(
+                            key,
+                            new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros()));
+                }
+                yield reply;
+            }
+        };
+    }
+
+    private long after(String millis) {
+        return nowMicros + Long.parseLong(millis) * 1_000;
+    }
+
+    private String script(String text, List<String> names) {
+        if (text.equals(REFUSING_SCRIPT)) {
+            reply(List.of("incrby", names.getFirst(), "1"));
+            return "-TRYAGAIN by script";
+        }
+        String moved = reply(List.of("lpop", names.get(0)));
+        if (!moved.equals(NIL)) {
+            reply(List.of("rpush", names.get(1), moved));
+            reply(List.of("incrby", names.get(2), "1"));
+        }
+        return moved;
+    }
+
+    private static String onItems(String name, List<String> items, List<String> arguments) {
+        String first = arguments.isEmpty() ? "" : arguments.getFirst();
+        int size = items.size();
+        return switch (name) {
+            case "get" -> size == 0 ? NIL : items.getFirst();
+            case "del" -> count(items.removeIf(_ -> true));
+            case "append" -> {
+                items.add((size == 0 ? "" : items.removeFirst()) + first);
+                yield ":" + items.getFirst().length();
+            }
+            case "incrby" -> {
+                items.add(
+                        Long.toString(
+                                (size == 0 ? 0 : Long.parseLong(items.removeFirst()))
+                                        + Long.parseLong(first)));
+                yield ":" + items.getFirst();
+            }
+            case "rpush" -> {
+                items.addAll(arguments);
+                yield ":" + items.size();
+            }
+            case "lpush" -> {
+                items.addAll(0, arguments.reversed());
+                yield ":" + items.size();
+            }
+            case "lpop", "getdel" -> size == 0 ? NIL : items.removeFirst();
+            case "rpop" -> size == 0 ? NIL : items.removeLast();
+            case "lindex" ->
+                    Integer.parseInt(first) < size ? items.get(Integer.parseInt(first)) : NIL;
+            case "lset" -> {
+                if (Integer.parseInt(first) >= size) {
+                    yield "-ERR";
+                }
+                items.set(Integer.parseInt(first), arguments.get(1));
+                yield OK;
+            }
+            case "ltrim" -> {
+                items.subList(0, Math.min(size, Integer.parseInt(first))).clear();
+                yield OK;
+            }
+            case "llen", "scard", "hlen", "zcard", "xlen" -> ":" + size;
+            case "lrange", "smembers", "hgetall", "zrange" -> array(items);
+            case "sadd" -> {
+                items.removeAll(arguments);
+                items.addAll(arguments);
+                Collections.sort(items);
+                yield ":" + (items.size() - size);
+            }
+            case "sismember" -> count(items.contains(first));
+            case "srem" -> count(items.remove(first));
+            default -> onPairs(name, items, arguments);
+        };
+    }
+
+    private static String onPairs(String name, List<String> items, List<String> arguments) {
+        return switch (name) {
+            case "hset" -> put(items, arguments.get(0), arguments.get(1));
+            case "zadd" -> {
+                String added = put(items, arguments.get(1), arguments.get(0));
+                items.sort(Comparator.comparingLong(item -> Long.parseLong(valueOf(item))));
+                yield added;
+            }
+            case "hdel", "zrem" ->
+                    count(items.removeIf(item -> nameOf(item).equals(arguments.getFirst())));
+            case "hget", "zscore" ->
+                    items.stream()
+                            .filter(item -> nameOf(item).equals(arguments.getFirst()))
+                            .map(RedisModel::valueOf)
+                            .findFirst()
+                            .orElse(NIL);
+            case "zpopmin" -> array(items.isEmpty() ? List.of() : List.of(items.removeFirst()));
+            case "xadd" -> {
+                String id = arguments.get(2);
+                if (!items.isEmpty()
+                        && Long.parseLong(nameOf(items.getLast())) >= Long.parseLong(id)) {
+                    yield "-ERR";
+                }
+                items.add(id + "," + array(arguments.subList(3, 5)));
+                items.subList(0, Math.max(0, items.size() - Integer.parseInt(arguments.get(1))))
+                        .clear();
+                yield id + "-0";
+            }
+            case "xrange" ->
+                    array(
+                            items.stream()
+                                    .map(item -> array(List.of(nameOf(item) + "-0", valueOf(item))))
+                                    .toList());
+            default -> throw new IllegalArgumentException("the model lacks " + name);
+        };
+    }
+
+    private static String put(List<String> items, String name, String value) {
+        boolean isNew = !items.removeIf(item -> nameOf(item).equals(name));
+        items.add(name + "," + value);
+        Collections.sort(items);
+        return count(isNew);
+    }
+
+    private static String nameOf(String item) {
+        return item.substring(0, item.indexOf(','));
+    }
+
+    private static String valueOf(String item) {
+        return item.substring(item.indexOf(',') + 1);
+    }
+
+    private static String count(boolean isOne) {
+        return isOne ? ":1" : ":0";
+    }
+
+    static String array(List<String> items) {
+        return "[" + String.join(",", items) + "]";
+    }
+}

@@ -1,0 +1,116 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.server.ClientRegistry;
+import dev.quorate.kv.server.CommandDispatcher;
+import dev.quorate.kv.server.KvServerOptions;
+import dev.quorate.kv.server.ListenerRole;
+import dev.quorate.node.Cluster;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The client's end of a production connection, without a socket.
+///
+/// Replies are text: `+OK`, `:1`, a string itself, `nil`, `[a,b]`, `-ERR` for any ordinary error,
+/// and `-` with the whole message for others.
+final class RespChannel {
+    private static final InetSocketAddress ADDRESS =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+
+    /// For each reply that is due, whether it is the last one of its call.
+    private final ArrayDeque<Boolean> due = new ArrayDeque<>();
+
+    RespChannel(ClientInitializer listener) {
+        channel.freezeTime();
+        channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
+        listener.serve(channel, ADDRESS, ADDRESS);
+    }
+
+    /// A listener of a node.
+    static ClientInitializer listener(Cluster node, ListenerRole role) {
+        KvServerOptions.Listener port = new KvServerOptions.Listener(role, "node", 1);
+        KvServerOptions options = KvServerOptions.of(port).withClientBytesMax(1L << 40);
+        CommandDispatcher dispatcher =
+                new CommandDispatcher(node, options, new ClientRegistry(node, options), port);
+        return new ClientInitializer(() -> dispatcher);
+    }
+
+    /// Sends calls in one packet.
+    void send(List<RedisCall> calls) {
+        StringBuilder out = new StringBuilder();
+        for (RedisCall call : calls) {
+            List<List<String>> commands = new ArrayList<>(call.commands());
+            if (commands.size() > 1) {
+                commands.addFirst(List.of("multi"));
+                commands.add(List.of("exec"));
+            }
+            for (List<String> words : commands) {
+                out.append('*').append(words.size()).append("\r\n");
+                words.forEach(word ->
+                        out.append('$')
+                                .append(word.length())
+                                .append("\r\n")
+                                .append(word)
+                                .append("\r\n"));
+            }
+            due.addAll(Collections.nCopies(commands.size() - 1, false));
+            due.add(true);
+        }
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(out.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// Lets the server's end work, and returns the new replies, one for each call.
+    List<String> receive() {
+        channel.runPendingTasks();
+        if (!channel.isOpen()) {
+            throw new IllegalStateException("the server has closed the connection");
+        }
+        List<String> replies = new ArrayList<>();
+        for (ByteBuf in = channel.readOutbound(); in != null; in = channel.readOutbound()) {
+            while (in.isReadable()) {
+                String reply = parse(in);
+                if (due.remove()) {
+                    replies.add(reply);
+                }
+            }
+            in.release();
+        }
+        return replies;
+    }
+
+    private static String parse(ByteBuf in) {
+        String line = line(in);
+        if (line.equals("$-1") || line.equals("*-1")) {
+            return RedisModel.NIL;
+        }
+        return switch (line.charAt(0)) {
+            case '$' -> line(in);
+            case '*' ->
+                    RedisModel.array(
+                            Stream.generate(() -> parse(in))
+                                    .limit(Integer.parseInt(line.substring(1)))
+                                    .toList());
+            default -> line.startsWith("-ERR") ? "-ERR" : line;
+        };
+    }
+
+    private static String line(ByteBuf in) {
+        String line =
+                in.readCharSequence(in.bytesBefore((byte) '\r'), StandardCharsets.UTF_8).toString();
+        in.skipBytes(2);
+        return line;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.ShardedStateMachine.Copy;
+import dev.quorate.api.StateMachine.Checkpoint;
+import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.kv.engine.EngineReference;
+import dev.quorate.kv.state.ExportRequest;
+import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.storage.SnapshotReader;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
+/// what it applies.
+final class StoreMachine implements StoredMachine, ShardedStateMachine {
+    /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
+    /// clean-up.
+    record Sizes(long bufferBytes, int sweepMax) {}
+
+    /// Observes all replicas.
+    interface Observer {
+        /// Observes nothing.
+        Observer NONE = new Observer() {};
+
+        default void applied(GroupId group, Command command, Bytes result) {}
+
+        /// A replica keeps its state for a backup.
+        default void exported(long number) {}
+    }
+
+    private final GroupId group;
+    private final Sizes sizes;
+    private final Observer observer;
+    private final SimEngine engine;
+    private final KvStateMachine store;
+    private long appliedIndex;
+
+    StoreMachine(GroupId group, Sizes sizes, Observer observer, SimEngine engine) {
+        this.group = group;
+        this.sizes = sizes;
+        this.observer = observer;
+        this.engine = engine;
+        store =
+                new KvStateMachine(
+                        EngineReference.first(engine, () -> {}, sizes.bufferBytes()),
+                        group,
+                        /* files= */ null,
+                        sizes.sweepMax());
+    }
+
+    @Override
+    public StoredMachine crashed(Prng random) {
+        return new StoreMachine(
+                group,
+                sizes,
+                observer,
+                engine.without(random.nextInt(engine.volatileWrites() + 1)));
+    }
+
+    @Override
+    public StoredMachine copy() {
+        return new StoreMachine(group, sizes, observer, engine.without(engine.volatileWrites()));
+    }
+
+    @Override
+    public boolean hasToLose() {
+        return appliedIndex > durableApplied();
+    }
+
+    @Override
+    public long stateHash() {
+        return StoredRows.of(this).hash();
+    }
+
+    @Override
+    public List<Bytes> apply(List<Command> commands) {
+        List<Bytes> results = store.apply(commands);
+        for (int i = 0; i < results.size(); i++) {
+            observer.applied(group, commands.get(i), results.get(i));
+            appliedIndex = commands.get(i).index();
+        }
+        return results;
+    }
+
+    @Override
+    public Bytes query(Bytes query, QueryContext context) {
+        if (ExportRequest.isOne(query)
+                && ExportRequest.decode(query) instanceof ExportRequest.Open(long number)) {
+            observer.exported(number);
+        }
+        return store.query(query, context);
+    }
+
+    @Override
+    public long durableApplied() {
+        return store.durableApplied();
+    }
+
+    @Override
+    public long tickAtMicros() {
+        return store.tickAtMicros();
+    }
+
+    @Override
+    public List<Remembered> remembered() {
+        return store.remembered();
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        return store.checkpoint();
+    }
+
+    @Override
+    public void restore(long index, SnapshotReader in) {
+        store.restore(index, in);
+    }
+
+    @Override
+    public void destroy() {
+        store.destroy();
+    }
+
+    @Override
+    public void prepareFlush() {
+        store.prepareFlush();
+    }
+
+    @Override
+    public boolean startFlush() {
+        return store.startFlush();
+    }
+
+    @Override
+    public void flush() {
+        store.flush();
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+
+    @Override
+    public List<VShardId> vshardsOf(Bytes command) {
+        return store.vshardsOf(command);
+    }
+
+    @Override
+    public List<VShardId> vshardsOfQuery(Bytes query) {
+        return store.vshardsOfQuery(query);
+    }
+
+    @Override
+    public Copy copy(VShardId vshard) {
+        return store.copy(vshard);
+    }
+
+    @Override
+    public Bytes loading(Bytes piece, List<Remembered> results) {
+        return store.loading(piece, results);
+    }
+
+    @Override
+    public Bytes removing(VShardId vshard) {
+        return store.removing(vshard);
+    }
+}

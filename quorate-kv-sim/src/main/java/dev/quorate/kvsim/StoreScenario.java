@@ -1,0 +1,155 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.core.NodeConfig;
+import dev.quorate.raft.RaftConfig;
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.FaultKind;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.sim.Violation;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The scenarios that run the store. In all of them pipelining clients use every data type while
+/// vShards move, and backups and restores run, at random.
+public enum StoreScenario implements ApplicationScenario {
+    /// Crashes, partitions, pauses, and slow and full disks.
+    STORE,
+
+    /// No faults: every call of a client without cluster support must succeed.
+    STORE_CALM,
+
+    /// The cluster begins at the previous version, and its nodes are upgraded one by one.
+    STORE_UPGRADE,
+
+    /// A majority is lost, and `quorate recover` continues with survivors that lag.
+    STORE_RECOVER;
+
+    private static final int SECONDS = 2;
+
+    /// Faults of clocks and lost data are left to the scenarios of Raft.
+    private static final List<FaultKind> LEFT_OUT =
+            List.of(FaultKind.CLOCK_JUMP, FaultKind.SUSPEND, FaultKind.LOST_STATE);
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public void play(SimCluster cluster) {
+        playCounting(cluster);
+    }
+
+    /// Runs the scenario, and returns how often each kind of operation has succeeded.
+    Map<String, Integer> playCounting(SimCluster cluster) {
+        int version = this == STORE_UPGRADE ? ClusterVersion.V3 : ClusterVersion.LATEST;
+        SimStore store = new SimStore(cluster, version);
+        cluster.create(store, config(store.random), faults(store.random), SECONDS, version);
+        try {
+            run(store);
+            return store.counts;
+        } catch (Violation violation) {
+            throw violation;
+        } catch (RuntimeException bug) {
+            throw cluster.unsafe("the store failed", bug);
+        } finally {
+            store.close();
+        }
+    }
+
+    private void run(SimStore store) {
+        SimCluster cluster = store.cluster;
+        FinalChecks checks = new FinalChecks(store);
+        BackupOperator backups = new BackupOperator(store);
+        cluster.simulation().heal();
+        checks.awaitRest();
+        startLoad(store, backups);
+        switch (this) {
+            case STORE, STORE_CALM -> cluster.storm(1);
+            case STORE_UPGRADE -> {
+                for (int node = 1; node <= cluster.config().nodes(); node++) {
+                    cluster.storm(0.2);
+                    cluster.simulation().install(new NodeId(node), ClusterVersion.LATEST);
+                }
+                cluster.storm(0.7);
+            }
+            case STORE_RECOVER -> {
+                Disaster disaster = new Disaster(store);
+                cluster.storm(0.4);
+                disaster.fallBehind();
+                cluster.simulation().run(Duration.ofMillis(store.random.nextInt(800)));
+                if (!disaster.strike()) {
+                    return;
+                }
+                startLoad(store, backups);
+                cluster.simulation().run(Duration.ofMillis(400));
+            }
+        }
+        checks.run(backups);
+    }
+
+    private void startLoad(SimStore store, BackupOperator backups) {
+        Prng random = store.random;
+        boolean hasFaults = this != STORE_CALM;
+        store.startClients();
+        store.repeat(
+                Duration.ofMillis(random.pick(List.of(80, 250, 1_000))),
+                new MoveOperator(store)::act);
+        if (random.nextBoolean()) {
+            store.repeat(Duration.ofMillis(600), backups::act);
+        }
+        if (hasFaults && random.nextBoolean()) {
+            store.lateSteps.start();
+        }
+    }
+
+    private Faults faults(Prng random) {
+        if (this == STORE_CALM) {
+            return Faults.NONE;
+        }
+        Faults faults =
+                random.pick(
+                        List.of(
+                                Faults.NONE.with(FaultKind.GONE_BACK, 0.3),
+                                Faults.crashes(random),
+                                Faults.storm(random)));
+        for (FaultKind kind : LEFT_OUT) {
+            faults = faults.with(kind, 0);
+        }
+        return faults.withLossesMax(0);
+    }
+
+    private SimConfig config(Prng random) {
+        int nodes = this == STORE_RECOVER ? 3 + random.nextInt(3) : random.pick(List.of(3, 3, 4));
+        int replicas = this == STORE_RECOVER ? random.pick(List.of(1, 2, 3, 3, 3)) : 3;
+        // pieces of moves are an eighth of the room for requests
+        long requestBytes = this == STORE_CALM ? 16_000 : random.pick(List.of(2_000, 16_000));
+        return new SimConfig(
+                nodes,
+                2 + random.nextInt(2),
+                replicas,
+                new RaftConfig.Timing(Duration.ofMillis(40), Duration.ofMillis(160)),
+                random.chance(0.3)
+                        ? RaftConfig.Limits.DEFAULT.withLog(20, 20)
+                        : RaftConfig.Limits.DEFAULT,
+                new NodeConfig.NodeLimits(
+                        4096, 4096, 1 << 20, 1_000, requestBytes, 500_000_000L, 1_000),
+                new SimConfig.Shell(
+                        256 << 10,
+                        256,
+                        10_000,
+                        Duration.ofMillis(random.pick(List.of(20, 100, 1_000))),
+                        Duration.ofMillis(1)),
+                new SimConfig.Load(
+                        1 + random.nextInt(3),
+                        CommandMix.VSHARDS.size(),
+                        Duration.ofMillis(random.pick(List.of(40, 100, 200)))));
+    }
+}

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.shard.Tick;
 import java.util.List;
 
 /// Access to a group's state machine, which runs on a lane of the shell or inside the node (group
@@ -25,11 +26,21 @@ interface Applier {
     /// [GroupReplica#restoreFailed] follows.
     void restore(GroupReplica group, SnapshotMeta meta);
 
+    /// The kind of tick to propose after the previous one.
+    default Tick nextTick(Tick previous) {
+        return Tick.UNSPECIFIED;
+    }
+
     /// A state machine of the embedding application, on its lane.
     ///
     /// @param turn emits the effects for the lane
     /// @param metadata knows the owners of the vShards
     record OnLane(Turn turn, MetadataGroup metadata) implements Applier {
+        @Override
+        public Tick nextTick(Tick previous) {
+            return previous.next(metadata.view().version());
+        }
+
         @Override
         public void apply(GroupReplica group, List<Entry> entries) {
             turn.emit(new NodeEffect.Apply(group.id(), entries));

@@ -10,6 +10,7 @@ import dev.quorate.raft.RaftEffect;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.shard.Tick;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -39,6 +40,7 @@ final class GroupReplica {
     private @Nullable Request proposing;
     private long tickAtMicros = Long.MAX_VALUE;
     private boolean tickProposed;
+    private Tick lastTick = Tick.TIME;
     private boolean led;
     private int remembered;
     private @Nullable String halted;
@@ -192,7 +194,8 @@ final class GroupReplica {
                 && !tickProposed
                 && (turn.now().wallMicros() >= tickAtMicros || reads.waitsForTime())) {
             tickProposed = true;
-            step(new RaftInput.ProposeTick());
+            lastTick = applier.nextTick(lastTick);
+            step(new RaftInput.ProposeTick(lastTick.payload()));
         }
         step(new RaftInput.Wakeup());
     }

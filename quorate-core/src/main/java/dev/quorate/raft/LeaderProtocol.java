@@ -76,8 +76,8 @@ final class LeaderProtocol {
         }
     }
 
-    void tick(Moment now) {
-        append(now, Entry.Kind.TICK, Bytes.EMPTY);
+    void tick(Moment now, Bytes payload) {
+        append(now, Entry.Kind.TICK, payload);
     }
 
     long append(Moment now, Entry.Kind kind, Bytes payload) {

@@ -20,6 +20,7 @@ import dev.quorate.raft.Role.Candidate;
 import dev.quorate.raft.Role.Follower;
 import dev.quorate.raft.Role.Leader;
 import dev.quorate.raft.Role.PreCandidate;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
@@ -250,9 +251,9 @@ public final class Raft {
             case RaftInput.Received(Member from, RaftMessage message) ->
                     receive(now, from, message, out);
             case RaftInput.Propose propose -> propose(now, propose, out);
-            case RaftInput.ProposeTick() -> {
+            case RaftInput.ProposeTick(Bytes payload) -> {
                 if (takesProposals()) {
-                    leaderProtocol.tick(now);
+                    leaderProtocol.tick(now, payload);
                 }
             }
             case RaftInput.ChangeMembers change -> {

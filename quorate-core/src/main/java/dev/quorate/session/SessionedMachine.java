@@ -11,6 +11,7 @@ import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.shard.ShardTable;
+import dev.quorate.shard.Tick;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
@@ -177,9 +178,14 @@ public final class SessionedMachine {
     /// Passes on a tick, or uses it to remove data of a vShard that was given away.
     private void tick(Entry entry, Batch batch) {
         ShardRow unclean = shards.unclean();
-        if (unclean == null
-                || machine.tickAtMicros() <= entry.stampMicros()
-                || !(machine instanceof ShardedStateMachine sharded)) {
+        boolean cleansUp =
+                switch (Tick.of(entry.payload())) {
+                    case UNSPECIFIED ->
+                            unclean != null && machine.tickAtMicros() > entry.stampMicros();
+                    case TIME -> false;
+                    case CLEAN_UP -> true;
+                };
+        if (unclean == null || !cleansUp || !(machine instanceof ShardedStateMachine sharded)) {
             forget.addAll(shards.changed());
             batch.tick(entry);
         } else {

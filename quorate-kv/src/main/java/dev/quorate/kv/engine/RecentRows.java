@@ -61,7 +61,8 @@ final class RecentRows {
         }
 
         synchronized void replace(int part, Bytes key, Optional<Bytes> value) {
-            if (find(part, key) != RowTable.NONE) {
+            // without promoting the old value, which could swap the halves and hide the row
+            if (newer.find(key) != RowTable.NONE || older.find(key) != RowTable.NONE) {
                 put(part, key, value);
             }
         }

@@ -30,6 +30,9 @@ public final class RowBuffer implements Engine {
 
     private long flushed;
 
+    /// Whether the unwritten rows end in the middle of a change.
+    private boolean isPartial;
+
     /// The last write of the flush that was started, here and in the engine.
     private long starting;
 
@@ -70,9 +73,10 @@ public final class RowBuffer implements Engine {
     public long write(WriteSet set) {
         // the caller may have read rows that are older than the lost ones
         engine.requireKept(lastInEngine);
-        if (unwritten.bytes() > bytesMax.getAsLong()) {
+        if (!isPartial && unwritten.bytes() > bytesMax.getAsLong()) {
             writeOut();
         }
+        isPartial = set.isPartial();
         for (Map.Entry<Bytes, Optional<Bytes>> row : set.rows().entrySet()) {
             known.replace(row.getKey(), row.getValue());
             unwritten.put(row.getKey(), row.getValue());

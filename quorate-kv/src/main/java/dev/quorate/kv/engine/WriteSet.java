@@ -15,6 +15,17 @@ import org.jspecify.annotations.Nullable;
 public final class WriteSet {
     private final Map<Bytes, Optional<Bytes>> rows = new LinkedHashMap<>();
     private long after;
+    private boolean isPartial;
+
+    /// Marks the set as a part of a larger change: a [RowBuffer] passes it on only together with
+    /// the next set.
+    public void partial(boolean isContinued) {
+        isPartial = isContinued;
+    }
+
+    boolean isPartial() {
+        return isPartial;
+    }
 
     /// Rows changed since the savepoint, with their changes before it (null for none). Null without
     /// a savepoint.

@@ -7,6 +7,7 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -53,6 +54,16 @@ final class Keyspace {
     /// Whether fields of removed hashes remain.
     private boolean hasRemains;
 
+    /// Whether the last entry has loaded or removed elements. The next one then looks for remains,
+    /// and so must a reopened machine: a tick of cluster version 3 depends on [#hasRemains].
+    private boolean isSweepDue;
+
+    /// Log time of the entry that is being applied; 0 between entries.
+    private long entryMicros;
+
+    /// Whether the last write was in the middle of an entry.
+    private boolean isPartlyWritten;
+
     /// Whether a removed key has another name now.
     private boolean keepsElements;
 
@@ -67,7 +78,31 @@ final class Keyspace {
         this.status = storedStatus();
         this.firstExpiryMicros = seekExpiry(0);
         received.begin(remembered(), firstExpiryMicros);
-        this.hasRemains = !remains(1).isEmpty();
+        findRemains();
+    }
+
+    private void findRemains() {
+        isSweepDue = timestamp(status.stampMicros()).equals(engine.get(rows.sweepDue()));
+        hasRemains = isSweepDue || !remains(1).isEmpty();
+    }
+
+    private static Bytes timestamp(long micros) {
+        return new BytesWriter().i64(micros).finish();
+    }
+
+    /// Begins an entry, which [#applied] ends. What is written in between becomes durable only with
+    /// the rest of the entry (rule R3).
+    void beginEntry(long stampMicros) {
+        entryMicros = stampMicros;
+        if (isSweepDue) {
+            isSweepDue = false;
+            pending.remove(rows.sweepDue());
+        }
+    }
+
+    /// Whether a [#write] must follow before the engine can take the entry.
+    boolean isPartlyWritten() {
+        return isPartlyWritten;
     }
 
     /// Sets the rules for the next write or query.
@@ -149,6 +184,10 @@ final class Keyspace {
         if (!Rows.isData(suffix)) {
             change(row, value);
             hasRemains = true; // perhaps: the next sweep finds out
+            if (!isSweepDue) {
+                isSweepDue = true;
+                pending.put(rows.sweepDue(), timestamp(entryMicros));
+            }
             return;
         }
         isMoving = true;
@@ -479,6 +518,7 @@ final class Keyspace {
 
     /// Sets the last entry whose effects are complete.
     void applied(long index, long stampMicros) {
+        entryMicros = 0;
         status = new Status(index, stampMicros, status.keys());
     }
 
@@ -486,6 +526,8 @@ final class Keyspace {
     void write() {
         pending.put(rows.status(), status.encode());
         pending.after(lastWrite);
+        isPartlyWritten = entryMicros != 0;
+        pending.partial(isPartlyWritten);
         writtenBytes += pending.bytes();
         work.written();
         lastWrite = engine.write(pending);
@@ -512,7 +554,8 @@ final class Keyspace {
         received.begin(remembered(), firstExpiryMicros);
         inexact = false;
         stamps.undo();
-        hasRemains = !remains(1).isEmpty();
+        entryMicros = 0;
+        findRemains();
     }
 
     private Status storedStatus() {

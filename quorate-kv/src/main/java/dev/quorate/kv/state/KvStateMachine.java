@@ -110,7 +110,7 @@ public final class KvStateMachine implements ShardedStateMachine {
         try {
             for (Command command : commands.subList(done, commands.size())) {
                 results.add(apply(command));
-                if (keys.work().isFull() || export.recording() != null) {
+                if (keys.work().isFull() || keys.isPartlyWritten() || export.recording() != null) {
                     keys.write();
                     changes.written(keys.status().index());
                 }
@@ -149,6 +149,7 @@ public final class KvStateMachine implements ShardedStateMachine {
         if (recording != null) {
             recording.next(command);
         }
+        keys.beginEntry(command.stampMicros());
         keys.sweep(command.stampMicros(), sweepMax);
         keys.sweepFields(sweepMax);
         command.forget().forEach(keys::forget);

@@ -15,6 +15,7 @@ import java.util.List;
 /// group:8  0                                               head:       version:1 generation:8
 /// group:8  1  generation:8  0                              status:     version:1 index:8 stamp:8
 ///                                                                      keys:8
+/// group:8  1  generation:8  0  1                           sweep due:  stamp:8
 /// group:8  1  generation:8  1  vshard:2  key               data:       kind:1 expiry:8 value
 /// group:8  1  generation:8  2  expiry:8  vshard:2  key     expiry:     (empty)
 /// group:8  1  generation:8  3  name                        remembered: result
@@ -313,5 +314,11 @@ final class Rows {
 
     private static Bytes finish(ByteBuffer row) {
         return Bytes.read(row.flip(), row.limit());
+    }
+
+    /// Row that exists while the last entry is one that has loaded or removed elements of a moving
+    /// vShard.
+    Bytes sweepDue() {
+        return withSuffix(Bytes.wrap(new byte[] {STATUS, 1}));
     }
 }

@@ -77,6 +77,8 @@ public final class LuaInterpreter {
     /// Whether the script has ended with an error that it has not caught.
     private boolean hasFailed;
 
+    private boolean isTrapped;
+
     private LuaInterpreter() {
         ValType number = ValType.I32;
         ImportValues imports =
@@ -144,8 +146,17 @@ public final class LuaInterpreter {
     /// The end of a script.
     ///
     /// @param stepsLeft of those that it might take; at least 0
-    /// @param exceededLimit whether the script ended for lack of steps, memory or depth
-    public record Result(Reply answer, long stepsLeft, boolean exceededLimit) {}
+    public record Result(Reply answer, long stepsLeft, End end) {}
+
+    /// Why a script has ended.
+    public enum End {
+        /// It has returned, or raised an error that Redis has, too.
+        USUAL,
+        /// It lacked steps, memory or depth.
+        LIMIT,
+        /// The WebAssembly runtime has stopped it, with a text that may depend on the machine.
+        TRAP
+    }
 
     /// Runs a script. An error is an answer, too. An exception of `commands` ends the script, which
     /// cannot catch it, and is passed on.
@@ -161,12 +172,12 @@ public final class LuaInterpreter {
         LuaInterpreter interpreter = idle == null ? new LuaInterpreter() : idle;
         Reply answer = interpreter.execute(script, keys, arguments, steps, commands);
         long stepsLeft = Math.clamp(interpreter.left.apply()[0], 0, steps);
-        boolean exceededLimit = interpreter.exceededLimit(answer);
+        End end = interpreter.end(answer);
         // memory cannot shrink, and its size would affect the next script
         if (interpreter.restore() && IDLE.size() < IDLE_MAX) {
             IDLE.add(interpreter);
         }
-        return new Result(answer, stepsLeft, exceededLimit);
+        return new Result(answer, stepsLeft, end);
     }
 
     private Reply execute(
@@ -190,6 +201,7 @@ public final class LuaInterpreter {
         } catch (ChicoryException e) {
             isBroken = true;
             requireCausedByScript(e);
+            isTrapped = true;
             return new Reply.Failure("ERR script stopped: " + e.getMessage());
         } catch (MalformedBytes e) {
             isBroken = true;
@@ -211,11 +223,15 @@ public final class LuaInterpreter {
         }
     }
 
-    private boolean exceededLimit(Reply answer) {
-        return isBroken
-                || (hasFailed
+    private End end(Reply answer) {
+        if (isBroken) {
+            return isTrapped ? End.TRAP : End.LIMIT;
+        }
+        boolean isLimit =
+                hasFailed
                         && answer instanceof Reply.Failure(String text)
-                        && LIMIT_ERROR.matcher(text).find());
+                        && LIMIT_ERROR.matcher(text).find();
+        return isLimit ? End.LIMIT : End.USUAL;
     }
 
     /// Makes the memory as it was before the first script; returns false if that is impossible.

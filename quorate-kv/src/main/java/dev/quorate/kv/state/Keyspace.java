@@ -511,7 +511,7 @@ final class Keyspace {
 
     /// An entry has replaced results, perhaps those that say which vShards are being received.
     void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
-        long expiryMicros = received.replaced(obsolete, next);
+        long expiryMicros = received.replaced(obsolete, next, firstExpiryMicros);
         inexact |= expiryMicros < firstExpiryMicros;
         firstExpiryMicros = Math.min(firstExpiryMicros, expiryMicros);
     }

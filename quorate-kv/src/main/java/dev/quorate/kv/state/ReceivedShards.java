@@ -41,11 +41,13 @@ final class ReceivedShards {
 
     /// An entry has replaced kept results.
     ///
+    /// @param expiryMicros a time before which no key of other vShards expires; a vShard may still
+    ///   have keys when its reception begins
     /// @return a time before which no key expires that can expire from now on
-    long replaced(List<Bytes> obsolete, @Nullable Bytes next) {
+    long replaced(List<Bytes> obsolete, @Nullable Bytes next, long expiryMicros) {
         int now = receiving(next);
         if (now >= 0) {
-            firstExpiryMicros.putIfAbsent(now, Cell.NEVER);
+            firstExpiryMicros.putIfAbsent(now, expiryMicros);
         }
         long first = Cell.NEVER;
         for (Bytes name : obsolete) {

@@ -73,7 +73,11 @@ final class Scripts {
         if (Reply.sizeBytes(answer) > ScriptCall.ANSWER_BYTES_MAX) {
             throw LimitExceeded.ofReply(ScriptCall.ANSWER_BYTES_MAX);
         }
-        if (result.exceededLimit() && answer instanceof Reply.Failure(String text)) {
+        if (result.end() == LuaInterpreter.End.TRAP && keys.semantics().rollsBackAtLimits()) {
+            throw new LimitExceeded("ERR script stopped: it has caused a fault in the interpreter");
+        }
+        if (result.end() == LuaInterpreter.End.LIMIT
+                && answer instanceof Reply.Failure(String text)) {
             throw new LimitExceeded(text);
         }
         return answer;

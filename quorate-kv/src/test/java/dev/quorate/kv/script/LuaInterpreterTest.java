@@ -1,11 +1,13 @@
 package dev.quorate.kv.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,5 +56,36 @@ class LuaInterpreterTest {
         small.join();
 
         assertThat(answer.get()).isNotNull().isEqualTo(run(script));
+    }
+
+    @Test
+    void anInterruptIsNotTheReplyOfAScript() {
+        try {
+            assertThatThrownBy(() ->
+                            runCalling(_ -> {
+                                Thread.currentThread().interrupt();
+                                return Reply.OK;
+                            }))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("Interrupted");
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void aLackOfStackOrHeapIsNotTheReplyOfAScript() {
+        for (Error error : List.of(new StackOverflowError(), new OutOfMemoryError())) {
+            assertThatThrownBy(() ->
+                            runCalling(_ -> {
+                                throw error;
+                            }))
+                    .hasStackTraceContaining(error.getClass().getName());
+        }
+    }
+
+    private static void runCalling(ScriptCommands commands) {
+        Bytes script = Bytes.utf8("pcall(redis.call, 'get', 'a') for i = 1, 100 do end");
+        LuaInterpreter.run(script, List.of(), List.of(), LuaInterpreter.STEPS_MAX, commands);
     }
 }

@@ -72,8 +72,15 @@ class CompatibilityPageTest {
 
         A step is about 0.1 microseconds. A loop in a script counts 5 or more each time, starting a
         script 1,000, an element that a command visits 2, and one that it finds by its name or
-        writes 10. When no steps are left, the commands that follow are refused, and those before
-        remain done.
+        writes 10.
+
+        When one of these limits, or one in the list of commands, ends a command, script or
+        transaction, none of its writes, messages and keyspace events remain. `redis.pcall` does
+        not catch that, and `EXEC` replies with a single `EXECABORT` error. `SPOP`, `ZPOPMIN`,
+        `SRANDMEMBER` and their relatives handle their whole count or fail. Only commands that a
+        client continues with a cursor or an ID (the scans, `XREAD`, `XREADGROUP`, `XAUTOCLAIM`)
+        may return less than `COUNT`. Until an upgrade has reached cluster version 4, earlier
+        writes remain, and counts end at 100,000.
 
         Requests and answers of all clients take at most a quarter of the heap. Beyond that, the
         node stops reading from clients until there is room, and disconnects a client that
@@ -185,8 +192,8 @@ class CompatibilityPageTest {
 
             - All keys must be in the slot of `KEYS`, also of clients without cluster support. Other
               keys of that slot may be used without being named there.
-            - If a script fails, or is stopped by a limit, its earlier writes remain, as those before
-              an error do in Redis.
+            - After an error, also an unknown command, a script's earlier writes remain, as in Redis.
+              If it exceeds a [limit](#limits) or uses a key of another slot, none remain.
             - `redis.call` has the commands with keys of this page, `TIME`, `PING` and `ECHO`.
               `TIME` is the time of the log entry.
             - `math.random` gives the same numbers to every script that does not set a seed.
@@ -202,8 +209,13 @@ class CompatibilityPageTest {
 
             - A command that writes, other than `SET`, `DEL`, `HSET`, `LPUSH` and `RPUSH`, also needs
               the right to read its keys. So does `SET` with `GET`, `IFEQ` or `IFNE`.
-            - The rules for `ACL`, `CLIENT LIST` and `CLIENT KILL` are those of `@dangerous`; other
-              subcommands are allowed or denied by `+config|get` and the like.
+            - Commands and subcommands have the categories of Redis 7.0; `@server` and `@cluster`
+              exist besides. `+config|get` and the like allow or deny one subcommand.
+            - Passwords and patterns are bytes. Those that are not UTF-8 need cluster version 4. If such
+              a password was set before that version, set it again: until then, its invalid bytes
+              match any others.
+            - `EXEC` checks the rights again. A command that is no longer allowed gets `NOPERM`, and
+              the others are executed.
             - A selector, as in `ACL SETUSER app (+get ~cache:*)`, allows more commands on other keys
               or channels. Scripts of users with selectors need cluster version 3.
             - Scripts have the rights of their user.

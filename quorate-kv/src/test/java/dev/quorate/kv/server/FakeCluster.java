@@ -15,6 +15,7 @@ import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// A cluster of three nodes with state machines for this node only, which run on one thread. Tests
 /// can delay or replace the outcomes.
 final class FakeCluster implements Cluster, Shards, AutoCloseable {
+    private volatile int version = ClusterVersion.LATEST;
     static final NodeId SELF = new NodeId(1);
     static final NodeId OTHER = new NodeId(2);
     static final NodeId THIRD = new NodeId(3);
@@ -192,6 +194,15 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
     @Override
     public ClusterView view() {
         return view;
+    }
+
+    void version(int clusterVersion) {
+        version = clusterVersion;
+    }
+
+    @Override
+    public int version() {
+        return version;
     }
 
     @Override

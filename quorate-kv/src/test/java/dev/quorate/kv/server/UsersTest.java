@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -287,5 +288,30 @@ class UsersTest {
             assertThat(admin.call("ACL DELUSER app none")).isEqualTo(":1");
             assertThat(client.ended()).isTrue();
         }
+    }
+
+    @Test
+    void usersThatEarlierReleasesStoredKeepWorking() throws Exception {
+        // of the bytes ff fe 80, which those releases hashed as three replacement characters
+        String hash = "a73f4cb996ceb6ee097888d897ae1004c9b1faab6c97629214139b9639aaf1af";
+        store.save("old", "on #" + hash + " ~\u00e9* resetchannels +@all -@server");
+        Client client = running.connect();
+
+        assertThat(client.call("AUTH old \u00ff\u00fe\u0080")).isEqualTo("+OK");
+        assertThat(client.call("GET \u00c3\u00a9a")).isEqualTo("(nil)");
+        assertThat(client.call("FLUSHALL")).startsWith(NO_COMMAND);
+
+        admin.call("ACL SETUSER old >\u00ff\u00fe\u0080");
+        assertThat(client.call("AUTH old \u0081\u0082\u0083"))
+                .as("once it is set again")
+                .startsWith("-WRONGPASS");
+    }
+
+    @Test
+    void rulesThatAreNotUtf8NeedClusterVersionFour() throws Exception {
+        cluster.version(ClusterVersion.V3);
+
+        assertThat(admin.call("ACL SETUSER new ~\u00ff")).contains("cluster version 4");
+        assertThat(admin.call("ACL SETUSER new ~\u00c3\u00a9")).isEqualTo("+OK");
     }
 }

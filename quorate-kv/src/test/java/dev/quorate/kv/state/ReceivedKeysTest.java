@@ -6,7 +6,9 @@ import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Expiry;
+import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
@@ -101,5 +103,18 @@ class ReceivedKeysTest {
         target.tick();
         assertThat(elements()).isZero();
         assertThat(target.machine.tickAtMicros()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    /// A reopened machine finds such a key, so one that keeps running must, too.
+    @Test
+    void aKeyFromBeforeTheReceptionExpiresAfterwards() {
+        target.write(TextLog.write("set @old v pxat 2000"));
+        apply(new ShardChange.Receive(VSHARD, 1, 1));
+        target.at(3_000_000).tick();
+        apply(new ShardChange.Activate(VSHARD, 1, 0));
+
+        target.tick();
+
+        assertThat(target.read(new KvQuery.Size())).isEqualTo(new Reply.Int(0));
     }
 }

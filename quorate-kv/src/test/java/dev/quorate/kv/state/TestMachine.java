@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.api.NotYet;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.kv.command.KvQuery;
@@ -11,6 +12,8 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
+import dev.quorate.service.Change;
+import dev.quorate.service.ChangeReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -81,6 +84,19 @@ final class TestMachine {
                 machine.query(
                         QueryCodec.encode(query),
                         new QueryContext(index, stampMicros, nowMicros, Long.MAX_VALUE)));
+    }
+
+    /// The changes, events or messages that a query asks for.
+    List<Change> changes(KvQuery query) {
+        try {
+            Bytes report =
+                    machine.query(
+                            QueryCodec.encode(query),
+                            new QueryContext(index, stampMicros, stampMicros, Long.MAX_VALUE));
+            return ((ChangeReport.Changes) ChangeReport.decode(report)).changes();
+        } catch (NotYet _) {
+            return List.of();
+        }
     }
 
     Map<String, String> rows() {

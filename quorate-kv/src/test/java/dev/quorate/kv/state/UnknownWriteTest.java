@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.kv.KvStateMachines;
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,5 +50,71 @@ class UnknownWriteTest {
             assertThat(machines.versionOf(NEWER_OPCODE))
                     .isEqualTo(StateMachineFactory.UNKNOWN_VERSION);
         }
+    }
+
+    private static List<KvWrite> writesOf(String command) {
+        DataCall call = new DataCall(0, List.of(Bytes.utf8(command), Bytes.utf8("k")), 100);
+        return List.of(
+                new KvWrite.Call(call),
+                new KvWrite.Transaction(
+                        List.of(), List.of(new KvWrite.Step.Change(new KvWrite.Call(call)))),
+                new KvWrite.Transaction(
+                        List.of(),
+                        List.of(
+                                TextLog.step("set @a 1"),
+                                new KvWrite.Step.Ask(new KvQuery.Call(call)))));
+    }
+
+    @Test
+    void anUnknownNameIsNeitherProposedNorSkipped() {
+        for (KvWrite write : writesOf("later")) {
+            for (int version : List.of(ClusterVersion.V3, ClusterVersion.V4)) {
+                Bytes encoded = WriteCodec.encode(write, version);
+                assertThat(DataRequests.versionOf(encoded)).isEqualTo(WriteCodec.UNKNOWN);
+                assertThatThrownBy(() -> new TestMachine().raw(encoded))
+                        .isInstanceOf(UnknownCommand.class)
+                        .hasMessageContaining("later");
+            }
+        }
+    }
+
+    @Test
+    void semanticsOfALaterVersionAreNeitherProposedNorApplied() {
+        for (String line : List.of("set @a 1", "lpop @l", "lua return 1", "multi get @a")) {
+            Bytes later = WriteCodec.encode(TextLog.write(line), ClusterVersion.LATEST + 1);
+            assertThat(
+                            DataRequests.versionOf(
+                                    WriteCodec.encode(TextLog.write(line), ClusterVersion.V4)))
+                    .isEqualTo(ClusterVersion.V4);
+            assertThat(DataRequests.versionOf(later)).isEqualTo(WriteCodec.UNKNOWN);
+            assertThatThrownBy(() -> new TestMachine().raw(later))
+                    .isInstanceOf(UnknownCommand.class);
+        }
+    }
+
+    @Test
+    void aNewCommandNeedsTheVersionOfItsDefinition() {
+        var later =
+                new CommandFamily<CallHandler<Lists>>(CommandGroup.LIST)
+                        .write("later", 2)
+                        .since(ClusterVersion.V4)
+                        .runs(_ -> Reply.OK);
+        CommandCatalog catalog = new CommandCatalog().called(List.of(later), Lists::new);
+
+        for (KvWrite write : writesOf("later")) {
+            assertThat(catalog.versionOf(WriteCodec.encode(write))).isEqualTo(ClusterVersion.V4);
+        }
+        assertThat(catalog.find(Bytes.utf8("LATER"), ClusterVersion.V3))
+                .as("for older scripts")
+                .isNull();
+        assertThat(catalog.find(Bytes.utf8("LATER"), ClusterVersion.V4)).isNotNull();
+    }
+
+    @Test
+    void aQueryCannotWrite() {
+        DataCall push = ((KvWrite.Call) TextLog.write("rpush @l a")).call();
+
+        assertThat(new TestMachine().read(new KvQuery.Call(push)))
+                .isInstanceOf(Reply.Failure.class);
     }
 }

@@ -1,0 +1,69 @@
+package dev.quorate.kv.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.types.ClusterVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Pins what log entries of each cluster version do. In the files, an indented line is the
+/// [Transcript] of the entry above it.
+///
+/// The file of a released version never changes: a difference means that replicas with different
+/// builds diverge. `-Dgolden.rewrite=true` rewrites the results of the latest version only.
+class SemanticsGoldenTest {
+    static IntStream versions() {
+        return IntStream.rangeClosed(ClusterVersion.V3, ClusterVersion.LATEST);
+    }
+
+    private static Path file(int version) {
+        return Path.of("src/test/resources/semantics-v" + version + ".txt");
+    }
+
+    /// The entries and comments of a file.
+    static List<String> lines(int version) throws IOException {
+        return Files.readAllLines(file(version)).stream()
+                .filter(line -> !line.startsWith(" "))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void entriesKeepTheirMeaning(int version) throws IOException {
+        Transcript transcript = new Transcript(version);
+        StringBuilder actual = new StringBuilder();
+        for (String line : lines(version)) {
+            actual.append(line).append('\n');
+            if (!line.startsWith("#")) {
+                actual.append("    ").append(transcript.apply(line)).append('\n');
+            }
+        }
+        if (version == ClusterVersion.LATEST && Boolean.getBoolean("golden.rewrite")) {
+            Files.writeString(file(version), actual);
+        }
+
+        assertThat(file(version)).hasContent(actual.toString());
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void theFileOfAVersionHasExactlyItsCommands(int version) throws IOException {
+        List<String> lines = lines(version);
+        for (CommandSpec spec : DataRequests.COMMANDS) {
+            boolean isPinned =
+                    lines.stream()
+                            .anyMatch(line ->
+                                    line.startsWith(spec.name() + " ")
+                                            || line.contains("call('" + spec.name() + "'"));
+            assertThat(isPinned)
+                    .as("%s is in %s", spec.name(), file(version))
+                    .isEqualTo(spec.since() <= version);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.quorate.kv.state;
+
+import dev.quorate.api.StateMachine.Command;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.command.VShardSet;
+import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Makes log entries from lines of text. `@` stands for the hash tag that all keys have.
+///
+/// ```text
+/// sadd @s a b                a command; one that only reads is put in a transaction
+/// multi incr @a ; get @a     a transaction
+/// lua return 1               a script
+/// as +get ~* lua return 1    a script of a user with these rules
+/// clear                      a step of FLUSHALL
+/// tick 10                    an empty entry, 10 ms later
+/// ```
+final class TextLog {
+    static final int SLOT = KeySlot.of(Bytes.utf8("t").toByteArray());
+
+    private long index;
+    private long micros = 1_000_000;
+
+    Command next(String line, int version) {
+        if (line.startsWith("tick ")) {
+            micros += 1_000 * Long.parseLong(line.substring(5));
+            return new Command(++index, ++micros, Bytes.EMPTY);
+        }
+        return new Command(++index, ++micros, WriteCodec.encode(write(line), version));
+    }
+
+    static KvWrite write(String line) {
+        if (line.startsWith("multi ")) {
+            return new KvWrite.Transaction(
+                    List.of(),
+                    Stream.of(line.substring(6).split(" ; ", -1)).map(TextLog::step).toList());
+        }
+        if (line.equals("clear")) {
+            BitSet vshards = new BitSet();
+            vshards.set(KeySlot.vshardOfSlot(SLOT).value());
+            return new KvWrite.Clear(VShardSet.of(vshards), Bytes.EMPTY, 1_000);
+        }
+        Step step = step(line);
+        return step instanceof Step.Change(KvWrite write)
+                ? write
+                : new KvWrite.Transaction(List.of(), List.of(step));
+    }
+
+    static Step step(String line) {
+        int lua = line.indexOf("lua ");
+        if (lua >= 0) {
+            Bytes rules = Bytes.utf8(lua == 0 ? "" : line.substring(3, lua));
+            Bytes script = tagged(line.substring(lua + 4));
+            return new Step.Change(
+                    new KvWrite.RunScript(
+                            new ScriptCall(
+                                    SLOT,
+                                    script,
+                                    List.of(),
+                                    List.of(),
+                                    Limits.VALUE_BYTES_MAX,
+                                    rules)));
+        }
+        List<Bytes> words = Stream.of(line.split(" ", -1)).map(TextLog::tagged).toList();
+        try {
+            return new DataRequests(Limits.VALUE_BYTES_MAX)
+                    .step(Objects.requireNonNull(DataRequests.find(words.getFirst()), line), words);
+        } catch (RefusedException e) {
+            throw new IllegalArgumentException(line, e);
+        }
+    }
+
+    /// A command as a statement of a script.
+    static String asLua(String command) {
+        return "redis.pcall('" + command.replace(" ", "', '") + "')";
+    }
+
+    private static Bytes tagged(String text) {
+        return Bytes.utf8(text.replace("@", "{t}"));
+    }
+}

@@ -108,6 +108,9 @@ public final class AdminInterface implements AutoCloseable {
 
     /// The cluster's settings as the store of users.
     private record ClusterSettingsStore(SharedSettings settings) implements AdminUsers.Store {
+        /// Longer than an election.
+        private static final Duration CONFIRM = Duration.ofSeconds(2);
+
         @Override
         public SortedMap<String, String> all() {
             return settings.all().now();
@@ -116,6 +119,11 @@ public final class AdminInterface implements AutoCloseable {
         @Override
         public void set(String name, String value) {
             settings.set(name, value);
+        }
+
+        @Override
+        public boolean confirm() {
+            return settings.confirm(CONFIRM);
         }
     }
 

@@ -39,6 +39,9 @@ final class ConfigCommand implements Runnable {
         if (!blank) {
             Quorate.check(config);
             RunningNode.check(config);
+            CompanionSettings.warnings(config)
+                    .forEach(warning ->
+                            spec.commandLine().getErr().println("Warning: " + warning + "."));
         }
         spec.commandLine()
                 .getOut()

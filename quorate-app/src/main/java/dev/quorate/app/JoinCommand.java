@@ -7,6 +7,7 @@ import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.node.Joiner;
 import dev.quorate.node.config.ConfigRefused;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.JoinToken;
@@ -121,7 +122,7 @@ final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
-        Files.createDirectories(absolute);
+        new NodeDirectory(absolute).create();
         String refusal = "The node in " + absolute + " is running, or another `quorate join` is.";
         try (DirectoryLock _ = DirectoryLock.take(absolute, "node.lock", refusal)) {
             PrintWriter out = spec.commandLine().getOut();

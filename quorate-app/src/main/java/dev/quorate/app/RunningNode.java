@@ -17,6 +17,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import java.io.IOException;
@@ -49,6 +50,9 @@ final class RunningNode implements AutoCloseable {
 
     private RunningNode(QuorateConfig config) throws IOException {
         check(config);
+        CompanionSettings.warnings(config)
+                .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
+        PrivateFiles.protect(config);
         String announced = AnnouncedAddress.redis(config.doors());
         try {
             KvStateMachines machines = machines(config);
@@ -81,10 +85,11 @@ final class RunningNode implements AutoCloseable {
         }
     }
 
-    /// Checks the addresses of the listeners before anything is started.
+    /// Checks the addresses and guards of the listeners before anything is started.
     ///
     /// @throws CommandFailure or [ConfigRefused] if one cannot be used
     static void check(QuorateConfig config) {
+        CompanionSettings.requireGuards(config);
         AnnouncedAddress.redis(config.doors());
         redisListeners(config.doors());
         if (!config.doors().admin().isEmpty()) {
@@ -108,9 +113,13 @@ final class RunningNode implements AutoCloseable {
         if (listeners.length == 0) {
             return null;
         }
+        UserStore.Unconfirmed unconfirmed =
+                config.text(SettingKey.REDIS_UNCONFIRMED_USERS).equals("last-known")
+                        ? UserStore.Unconfirmed.LAST_KNOWN
+                        : UserStore.Unconfirmed.REFUSE;
         KvServerOptions options =
                 KvServerOptions.of(listeners)
-                        .withUsers(UserStore.of(quorate.settings()))
+                        .withUsers(UserStore.of(quorate.settings(), unconfirmed))
                         .withReads(config.doors().reads())
                         .withReadOnly(config.doors().readOnly())
                         .withAnnounced(announced)
@@ -140,10 +149,7 @@ final class RunningNode implements AutoCloseable {
 
     private static @Nullable TlsFiles tls(QuorateConfig config) throws IOException {
         QuorateConfig.RedisTls files = config.doors().redisTls();
-        if (files.certificate().isEmpty() != files.key().isEmpty()) {
-            throw new CommandFailure(
-                    "Set both redis.tls-cert and redis.tls-key, or none of them for plain TCP.");
-        }
+
         if (files.certificate().isEmpty()) {
             return null;
         }

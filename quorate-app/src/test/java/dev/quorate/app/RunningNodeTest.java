@@ -8,9 +8,11 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -68,6 +70,67 @@ class RunningNodeTest {
                                     .containsEntry("maxclients", "2345");
                         }
                     });
+        }
+    }
+
+    @Test
+    void aGuardWithoutItsCompanionIsRefusedAndOtherIgnoredSettingsAreNamed() {
+        for (String guard :
+                List.of(
+                        "redis.tls-client-ca",
+                        "redis.tls-key",
+                        "admin.client-ca",
+                        "admin.certificate",
+                        "admin.key")) {
+            QuorateConfig config =
+                    QuorateConfig.load(
+                            directory,
+                            Map.of(),
+                            Map.of(
+                                    "redis.plain",
+                                    "127.0.0.1:0",
+                                    "admin.listen",
+                                    "127.0.0.1:0",
+                                    guard,
+                                    "x.pem"));
+            assertThatThrownBy(() -> RunningNode.check(config)).hasMessageContaining(guard);
+        }
+        assertThat(
+                        CompanionSettings.warnings(
+                                QuorateConfig.load(
+                                        directory, Map.of(), Map.of("tracing.ratio", "1"))))
+                .containsExactly("tracing.ratio has no effect without tracing.endpoint");
+    }
+
+    @Test
+    void otherUsersLoseTheirRightsToDataAndSecrets() throws IOException {
+        Path home = directory.resolve("node-1");
+        Founders.prepare(
+                new Founders.Plan(
+                        List.of(new Founders.Founder(home, "127.0.0.1:7101", "", "", Map.of())),
+                        1,
+                        1,
+                        directory.resolve("ca")));
+        assertThat(Files.getPosixFilePermissions(home))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        Path token = Files.createFile(home.resolve("admin.token"));
+        Path shared = Files.createFile(directory.resolve("shared.key"));
+        for (Path path : List.of(home, token, shared)) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        QuorateConfig config =
+                QuorateConfig.load(home, Map.of(), Map.of("redis.tls-key", shared.toString()));
+        assertThatThrownBy(() -> PrivateFiles.protect(config))
+                .hasMessageContaining("shared.key may be read by others");
+
+        // a node that has run before still starts
+        Files.writeString(new NodeDirectory(home).catalog(), "");
+        Files.createDirectories(new NodeDirectory(home).journal());
+        PrivateFiles.protect(config);
+
+        for (Path path : List.of(home, token)) {
+            assertThat(Files.getPosixFilePermissions(path))
+                    .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
         }
     }
 }

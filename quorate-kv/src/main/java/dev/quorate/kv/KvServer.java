@@ -73,6 +73,7 @@ public final class KvServer implements AutoCloseable {
             server.close();
             throw e;
         }
+        var _ = loops.scheduleWithFixedDelay(server.clients::confirmUsers, 1, 1, TimeUnit.SECONDS);
         return server;
     }
 

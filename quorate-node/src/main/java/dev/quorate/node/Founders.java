@@ -150,7 +150,7 @@ public final class Founders {
             }
             for (int i = 0; i < nodes.size(); i++) {
                 Founder founder = plan.founders().get(i);
-                Files.createDirectories(founder.directory());
+                new NodeDirectory(founder.directory()).create();
                 if (authority != null) {
                     papers.get(i).saving().to(founder.directory());
                     // founders hold group 0, and nodes that hold group 0 issue certificates; a

@@ -154,7 +154,7 @@ public final class Joiner {
         } else if (!directory.isBlank() || Files.exists(root.resolve(TLS))) {
             throw new StartRefused(root + " already contains a node; nothing was changed");
         }
-        Files.createDirectories(root);
+        new NodeDirectory(root).create();
         new JoinMark(token.cluster(), token.hash()).save(directory.joining());
     }
 

@@ -77,25 +77,34 @@ final class MetadataPort implements GroupZero, Observed.Changes {
 
     @Override
     public @Nullable MetadataView confirmed(Duration limit) {
-        RequestGateway open = gateway;
-        if (open == null) {
-            return null;
-        }
-        Outcome confirmation =
-                await(
-                        open.ask(
-                                GroupId.METADATA,
-                                Bytes.EMPTY,
-                                ReadLevel.LINEARIZABLE,
-                                limit,
-                                Reach.HERE),
-                        limit.multipliedBy(2));
-        if (!(confirmation instanceof Outcome.Applied)) {
+        if (read(ReadLevel.LINEARIZABLE, Reach.HERE, limit) < 0) {
             return null;
         }
         // the reactor publishes views before it answers requests
         current = true;
         return view;
+    }
+
+    @Override
+    public boolean confirmOwnReplica(Duration limit) {
+        long committed = read(ReadLevel.LINEARIZABLE, Reach.HERE, limit);
+        // the view's index does not advance with entries that change nothing
+        return committed >= 0
+                && (view.index() >= committed
+                        || read(ReadLevel.LOCAL, Reach.REDIRECT, limit) >= committed);
+    }
+
+    /// The index at which group 0 answers a read; -1 if it does not.
+    private long read(ReadLevel level, Reach reach, Duration limit) {
+        RequestGateway open = gateway;
+        if (open == null) {
+            return -1;
+        }
+        Outcome outcome =
+                await(
+                        open.ask(GroupId.METADATA, Bytes.EMPTY, level, limit, reach),
+                        limit.multipliedBy(2));
+        return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
     }
 
     @Override

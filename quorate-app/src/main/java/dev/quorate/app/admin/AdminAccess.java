@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,12 @@ public final class AdminAccess implements Filter {
     private static final List<String> OPEN =
             List.of("/health", "/health/live", "/health/ready", "/metrics");
 
+    /// Hosts that no other site can point at this machine: addresses, and `localhost`.
+    private static final Pattern OWN_HOST =
+            Pattern.compile("(?i)|[0-9.]+|\\[[0-9a-f:.]+(%.+)?]|(.+\\.)?localhost\\.?");
+
+    private final AuditLog audit;
+    private final String listenHost;
     private final AdminToken token;
     private final AdminUsers users;
     private final BiPredicate<SocketAddress, SocketAddress> isLocal;
@@ -43,6 +50,18 @@ public final class AdminAccess implements Filter {
     /// @param isLocal whether a connection between two addresses is from this machine
     AdminAccess(
             AdminToken token, AdminUsers users, BiPredicate<SocketAddress, SocketAddress> isLocal) {
+        this(token, users, isLocal, "", new AuditLog(LOG::info, System::nanoTime));
+    }
+
+    /// @param listenHost the host in the listener's configured address
+    AdminAccess(
+            AdminToken token,
+            AdminUsers users,
+            BiPredicate<SocketAddress, SocketAddress> isLocal,
+            String listenHost,
+            AuditLog audit) {
+        this.audit = audit;
+        this.listenHost = listenHost;
         this.token = token;
         this.users = users;
         this.isLocal = isLocal;
@@ -50,7 +69,12 @@ public final class AdminAccess implements Filter {
 
     /// The same, without exceptions for this machine: a proxy on it may pass on requests of others.
     AdminAccess forOthers() {
-        return new AdminAccess(token, users, (_, _) -> false);
+        return new AdminAccess(token, users, (_, _) -> false, "", audit);
+    }
+
+    /// The same for a listener whose configured address has this host.
+    AdminAccess named(String host) {
+        return new AdminAccess(token, users, isLocal, host, audit);
     }
 
     @Override
@@ -60,15 +84,25 @@ public final class AdminAccess implements Filter {
         String shownPath = request.path().rawPath(); // later relative to the service
         AdminRole needed = AdminRole.requiredFor(method, path);
         boolean isReading = needed == AdminRole.VIEWER;
-        if (isReading && OPEN.contains(path)) {
+        if (isReading && (OPEN.contains(path) || isLocal(request))) {
             chain.proceed();
             return;
         }
-        AdminUsers.User user = user(request);
+        String shown = AdminToken.in(request.headers().value(HeaderNames.AUTHORIZATION).orElse(""));
+        boolean hasCredential = !shown.isEmpty() || request.remotePeer().tlsPrincipal().isPresent();
+        // the node's own token works without group 0, so that operators can diagnose its loss
+        boolean isUnconfirmed = hasCredential && !token.isSecret(shown) && !users.confirm();
+        AdminUsers.User user = isUnconfirmed ? null : user(request, shown);
         boolean isAllowed =
                 (user != null && user.role().includes(needed))
-                        || (isLocal(request) && (isReading || path.endsWith("/transfer")));
-        if (!isAllowed) {
+                        || (isLocal(request) && path.endsWith("/transfer"));
+        if (!isAllowed && isUnconfirmed) {
+            send(
+                    response,
+                    Status.SERVICE_UNAVAILABLE_503,
+                    "This node cannot confirm its users, because group 0 does not reply. Ask"
+                            + " another node, or use this node's own token (file admin.token).");
+        } else if (!isAllowed) {
             refuse(response, user, needed);
         } else if (isReading) {
             chain.proceed();
@@ -78,21 +112,22 @@ public final class AdminAccess implements Filter {
         } else {
             chain.proceed();
         }
+        String what = hostAddress(request.remotePeer().address()) + ": " + method + " " + shownPath;
         if (user != null || isAllowed) {
-            LOG.info(
-                    "{} from {}: {} {}: {}",
+            String body =
+                    request.context().get(AuditLog.Body.class).map(AuditLog.Body::json).orElse("");
+            audit.known(
                     user == null ? "local user" : user.name(),
-                    hostAddress(request.remotePeer().address()),
-                    method,
-                    shownPath,
-                    response.status().code());
+                    what,
+                    response.status().code(),
+                    body);
+        } else if (hasCredential || !isReading) {
+            audit.unknown(what, response.status().code());
         }
     }
 
     /// The user whose credential the request has; null without one.
-    private AdminUsers.@Nullable User user(RoutingRequest request) {
-        String header = request.headers().value(HeaderNames.AUTHORIZATION).orElse("");
-        String shown = AdminToken.in(header);
+    private AdminUsers.@Nullable User user(RoutingRequest request, String shown) {
         if (token.isSecret(shown)) {
             return new AdminUsers.User("admin.token", AdminRole.ADMIN, "token");
         }
@@ -109,9 +144,14 @@ public final class AdminAccess implements Filter {
         return !origin.isEmpty() && !origin.endsWith("://" + host);
     }
 
+    /// A browser on this machine also sends the requests of a site whose name resolves to this
+    /// machine (DNS rebinding). Their `Host` header has that name.
     private boolean isLocal(RoutingRequest request) {
+        String host =
+                request.headers().value(HeaderNames.HOST).orElse("").replaceFirst(":\\d*$", "");
         PeerInfo remote = request.remotePeer();
-        return isLocal.test(remote.address(), request.localPeer().address());
+        return (OWN_HOST.matcher(host).matches() || host.equalsIgnoreCase(listenHost))
+                && isLocal.test(remote.address(), request.localPeer().address());
     }
 
     private static void refuse(

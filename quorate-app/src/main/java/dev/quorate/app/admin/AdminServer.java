@@ -51,7 +51,10 @@ public final class AdminServer implements AutoCloseable {
                         .maxTcpConnections(CONNECTIONS_MAX)
                         .idleConnectionTimeout(IDLE)
                         .shutdownHook(false)
-                        .routing(HttpRouting.builder().addFilter(access).register(routes));
+                        .routing(
+                                HttpRouting.builder()
+                                        .addFilter(access.named(bind.getHostString()))
+                                        .register(routes));
         if (secure != null) {
             requireFree(secure.bind());
             config.putSocket(WITH_TLS, listener -> configure(listener, secure, routes, access));

@@ -46,6 +46,10 @@ public final class AdminTlsFiles {
                     keys(
                             authority + " has no certificate",
                             pem -> pem.certificates(content(authority)));
+            if (trusted.certs().isEmpty()) {
+                // an empty list would mean the public CAs that Java trusts
+                throw new TlsFilesRefused(authority + " has no certificate in PEM");
+            }
             tls.clientAuth(TlsClientAuth.OPTIONAL).trust(trusted.certs());
         }
         return tls.build();

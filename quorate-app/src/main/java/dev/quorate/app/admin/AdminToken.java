@@ -1,5 +1,6 @@
 package dev.quorate.app.admin;
 
+import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -53,19 +54,22 @@ public final class AdminToken {
             if (Files.size(file) > FILE_BYTES_MAX) {
                 throw new IOException(file + " is too long to be an admin token");
             }
-            String text = Files.readString(file, StandardCharsets.US_ASCII).strip();
+            String text = UserText.decode(Files.readAllBytes(file)).strip();
             if (text.isEmpty()) {
                 throw new IOException(file + " is empty; delete it and restart the node");
             }
             return new AdminToken(text);
+        } catch (IllegalArgumentException notText) {
+            throw new IOException(file + " " + notText.getMessage(), notText);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist; the node creates it when it starts", e);
         }
     }
 
-    /// A token from another source than the node's directory.
+    /// A token from another source than the node's directory. A byte-order mark is dropped, also
+    /// one that an ASCII locale has turned into replacement characters.
     public static AdminToken of(String secret) {
-        return new AdminToken(secret.strip());
+        return new AdminToken(secret.replaceFirst("^[\\uFEFF\\uFFFD]+", "").strip());
     }
 
     /// The token in the variable `QUORATE_ADMIN_TOKEN`; null if it is not set.
@@ -75,7 +79,15 @@ public final class AdminToken {
     }
 
     /// The `Authorization` header with this token.
+    ///
+    /// @throws IllegalArgumentException if no header can hold it; the HTTP client's own message
+    ///   would print the token
     String header() {
+        if (secret.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw new IllegalArgumentException(
+                    "the admin token contains a line break or a character that is not ASCII: check"
+                            + " QUORATE_ADMIN_TOKEN or admin.token");
+        }
         return SCHEME + secret;
     }
 

@@ -41,6 +41,11 @@ public final class AdminUsers {
 
         /// Changes a setting.
         void set(String name, String value);
+
+        /// Waits until [#all] has every earlier change; false if that cannot be confirmed.
+        default boolean confirm() {
+            return true;
+        }
     }
 
     /// A user.
@@ -58,6 +63,11 @@ public final class AdminUsers {
                             ? credential.substring(CERTIFICATE.length())
                             : "token");
         }
+    }
+
+    /// See [Store#confirm].
+    boolean confirm() {
+        return store.confirm();
     }
 
     /// All users by name.

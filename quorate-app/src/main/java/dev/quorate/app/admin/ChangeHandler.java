@@ -28,6 +28,7 @@ record ChangeHandler(Change change) implements Handler {
     public void handle(ServerRequest request, ServerResponse response) {
         try {
             String body = request.content().hasEntity() ? request.content().as(String.class) : "";
+            request.context().register(new AuditLog.Body(body));
             send(response, Status.OK_200, change.apply(request, body));
         } catch (MembershipRefused | SecurityRefused e) {
             send(response, Status.CONFLICT_409, new Problem(String.valueOf(e.getMessage())));

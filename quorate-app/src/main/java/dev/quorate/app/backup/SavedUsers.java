@@ -58,13 +58,18 @@ record SavedUsers(SortedMap<String, String> settings) {
         List<String> kept = new ArrayList<>();
         settings.forEach((name, saved) -> {
             String present = cluster.get(name);
+            if (present.equals(saved)) {
+                return;
+            }
             if (present.isEmpty() || List.of(present.split(" ")).contains("nopass")) {
                 cluster.set(name, saved);
-            } else if (!present.equals(saved)) {
+            } else {
                 kept.add(name);
             }
         });
-        cluster.set(UserStore.RESTORED, Long.toString(restore));
+        if (!cluster.get(UserStore.RESTORED).equals(Long.toString(restore))) {
+            cluster.set(UserStore.RESTORED, Long.toString(restore));
+        }
         String restored = " Users restored: %d.".formatted(settings.size() - kept.size());
         return kept.isEmpty()
                 ? restored

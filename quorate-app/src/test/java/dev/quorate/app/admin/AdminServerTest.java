@@ -10,11 +10,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -22,6 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +75,102 @@ class AdminServerTest {
         }
     }
 
+    @Test
+    void onlyTheTokenOfTheNodeWorksWhileUsersAreUnconfirmed() throws Exception {
+        AdminToken token = AdminToken.openOrCreate(directory);
+        Settings settings = new Settings();
+        AdminUsers users = new AdminUsers(settings);
+        String ann = "Bearer " + users.add("ann", AdminRole.ADMIN);
+        try (AdminServer server = start(ANY_PORT, null, token, users)) {
+            assertThat(get(server, "/v1/vshards", ann).statusCode()).isEqualTo(200);
+            settings.isCurrent = false;
+            assertThat(get(server, "/v1/vshards", ann).statusCode()).isEqualTo(503);
+            assertThat(get(server, "/v1/vshards", token.header()).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void localReadsUnderTheNameOfAnotherSiteNeedACredential() throws Exception {
+        AdminUsers users = new AdminUsers(new Settings());
+        try (AdminServer server =
+                start(ANY_PORT, null, users, new AdminAccess(AdminToken.of("t"), users))) {
+            for (String host :
+                    List.of(
+                            "localhost",
+                            "127.0.0.1:80",
+                            "[::1]:80",
+                            "localhost.example",
+                            "127.0.0.1.example")) {
+                try (Socket socket =
+                        new Socket(ANY_PORT.getAddress(), URI.create(server.url()).getPort())) {
+                    socket.getOutputStream()
+                            .write(
+                                    ("GET /v1/vshards HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                                            .getBytes(StandardCharsets.UTF_8));
+                    assertThat(socket.getInputStream().readNBytes(12))
+                            .asString(StandardCharsets.UTF_8)
+                            .as(host)
+                            .endsWith(host.endsWith("example") ? "401" : "200");
+                }
+            }
+        }
+    }
+
+    @Test
+    void theAuditLogHasTheObjectOfAChangeAndALimitedNumberOfRefusals() throws Exception {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        AtomicLong nanos = new AtomicLong();
+        AuditLog audit = new AuditLog(lines::add, nanos::get);
+        AdminUsers users = new AdminUsers(new Settings());
+        String body = "{\"name\": \"ann\",\n\"role\": \"viewer\"}";
+        try (AdminServer server =
+                start(
+                        ANY_PORT,
+                        null,
+                        users,
+                        new AdminAccess(AdminToken.of("t"), users, (_, _) -> false, "", audit))) {
+            post(server, "/v1/users", "Bearer t", body);
+            assertThat(lines.poll(1, TimeUnit.MINUTES))
+                    .endsWith("POST /v1/users: 200 " + body.replace('\n', ' '));
+            post(server, "/v1/users", "Bearer wrong", body);
+            assertThat(lines.poll(1, TimeUnit.MINUTES))
+                    .startsWith("unknown user")
+                    .endsWith("POST /v1/users: 401");
+        }
+        for (int i = 1; i < 100; i++) {
+            audit.unknown("request", 401);
+        }
+        nanos.set(AuditLog.PERIOD_NANOS);
+        audit.unknown("request", 401);
+        assertThat(lines)
+                .hasSize(AuditLog.UNKNOWN_PER_PERIOD)
+                .last()
+                .asString()
+                .contains("80 before");
+    }
+
+    @Test
+    void aTokenMayHaveAByteOrderMarkAndIsNeverPrinted() throws Exception {
+        Files.writeString(directory.resolve("admin.token"), "\uFEFFs3cret\r\n");
+        assertThat(AdminToken.read(directory).header()).isEqualTo("Bearer s3cret");
+        assertThat(AdminToken.of("\uFEFFs3cret\r").header()).isEqualTo("Bearer s3cret");
+        assertThatThrownBy(AdminToken.of("s3cret\nmore")::header).hasMessageNotContaining("s3cret");
+    }
+
     /// A server that takes all requests for those of other hosts.
     private static AdminServer start(
             InetSocketAddress bind,
             AdminServer.@Nullable TlsListener secure,
             AdminToken token,
             AdminUsers users) {
+        return start(bind, secure, users, new AdminAccess(token, users, (_, _) -> false));
+    }
+
+    private static AdminServer start(
+            InetSocketAddress bind,
+            AdminServer.@Nullable TlsListener secure,
+            AdminUsers users,
+            AdminAccess access) {
         AdminRoutes routes =
                 new AdminRoutes(
                         new FixedViews(),
@@ -85,8 +182,7 @@ class AdminServerTest {
                         _ -> {},
                         new UsersService(users),
                         _ -> {});
-        return AdminServer.start(
-                bind, secure, routes, new AdminAccess(token, users, (_, _) -> false));
+        return AdminServer.start(bind, secure, routes, access);
     }
 
     @Test
@@ -240,6 +336,12 @@ class AdminServerTest {
     /// Settings of a cluster, for its users.
     private static final class Settings implements AdminUsers.Store {
         private final SortedMap<String, String> values = new TreeMap<>();
+        private volatile boolean isCurrent = true;
+
+        @Override
+        public boolean confirm() {
+            return isCurrent;
+        }
 
         @Override
         public SortedMap<String, String> all() {

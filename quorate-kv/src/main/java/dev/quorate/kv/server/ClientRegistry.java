@@ -65,6 +65,31 @@ public final class ClientRegistry {
         return slowLog;
     }
 
+    /// Keeps the users confirmed, so that connected clients need not wait for that. If that has
+    /// failed for too long, disconnects the subscribers: they receive data without requests. To be
+    /// called regularly; does not block.
+    public void confirmUsers() {
+        if (users.areDefined() && !connected.isEmpty()) {
+            var _ =
+                    users.confirm()
+                            .thenAccept(isCurrent -> {
+                                if (!isCurrent && !users.isRecent()) {
+                                    disconnectSubscribers();
+                                }
+                            });
+        }
+    }
+
+    private void disconnectSubscribers() {
+        connected.forEach((session, channel) ->
+                channel.eventLoop()
+                        .execute(() -> {
+                            if (session.subscriber().subscriptions() > 0) {
+                                var _ = channel.close();
+                            }
+                        }));
+    }
+
     private void disconnectUsers() {
         connected.keySet().forEach(this::checkRights);
     }
@@ -75,7 +100,7 @@ public final class ClientRegistry {
         boolean mayStay =
                 rules == null
                         ? session.user().equals(Users.NONE)
-                        : pubSub.allows(rules, session.subscriber());
+                        : session.keepsLogin(rules) && pubSub.allows(rules, session.subscriber());
         Channel channel = connected.get(session);
         if (!mayStay && channel != null) {
             var _ = channel.close();

@@ -2,6 +2,7 @@ package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.resp.Protocol;
@@ -18,6 +19,10 @@ final class ClientSession {
     private final ListenerRole role;
     private final Users users;
     private volatile String user;
+
+    /// [Users#restored] at the last login.
+    private volatile String restored;
+
     private final String remote;
     private final String local;
     private final long openedNanos;
@@ -37,6 +42,7 @@ final class ClientSession {
     ClientSession(
             long id, ListenerRole role, Users users, String remote, String local, long nowNanos) {
         this.users = users;
+        this.restored = users.restored();
         this.user = users.initial();
         this.id = id;
         this.role = role;
@@ -49,6 +55,21 @@ final class ClientSession {
     /// Name of the user; [Users#NONE] before the client has logged in.
     String user() {
         return user;
+    }
+
+    /// Begins as the user of new connections, after the users were confirmed.
+    void admit() {
+        restored = users.restored();
+        user = users.initial();
+    }
+
+    /// Whether the login is still valid. One from before a restore is not, if the restored user
+    /// needs a password. May be called by any thread.
+    boolean keepsLogin(AccessRules rules) {
+        if (rules.isEnabled() && rules.hasNoPassword()) {
+            restored = users.restored();
+        }
+        return restored.equals(users.restored());
     }
 
     /// Subscriptions of the client.
@@ -150,8 +171,7 @@ final class ClientSession {
     }
 
     Reply reset() {
-
-        user = users.initial();
+        admit();
         protocol = Protocol.RESP2;
         readOnly = false;
         repliesOff = false;
@@ -305,7 +325,9 @@ final class ClientSession {
     }
 
     private void logIn(String wanted, Bytes password) throws RefusedException {
+        String seen = users.restored();
         users.logIn(wanted, password, this);
+        restored = seen;
         user = wanted;
     }
 

@@ -25,8 +25,12 @@ final class RequestIntake {
     private final Executor loop;
     private final Runnable wake;
     private final RequestParser parser;
+    private final LoginGate gate;
     private ByteBuf received = Unpooled.EMPTY_BUFFER;
     private long receivedBytes;
+
+    /// A parsed request that waits at the gate.
+    private @Nullable List<Bytes> held;
 
     /// A parsed request that waits for memory.
     private @Nullable Planned next;
@@ -55,6 +59,17 @@ final class RequestIntake {
         this.parser =
                 new RequestParser(
                         Limits.REQUEST_ARGUMENTS_MAX, dispatcher.options().requestBytesMax());
+        gate =
+                new LoginGate(
+                        dispatcher.clients().users(),
+                        session,
+                        loop,
+                        () -> {
+                            if (!ended) {
+                                wake.run();
+                            }
+                        });
+        gate.open();
     }
 
     /// Takes ownership of received bytes.
@@ -83,7 +98,7 @@ final class RequestIntake {
 
     private @Nullable Planned plan() throws ProtocolException {
         KvServerOptions options = dispatcher.options();
-        List<Bytes> request = parser.next(received);
+        List<Bytes> request = held == null ? parser.next(received) : held;
         while (request != null && request.isEmpty()) {
             request = parser.next(received);
         }
@@ -93,11 +108,19 @@ final class RequestIntake {
             }
             return null;
         }
+        LoginGate.Verdict verdict = gate.check(request);
+        held = verdict == LoginGate.Verdict.WAIT ? request : null;
+        if (held != null) {
+            return null;
+        }
         long bytes = 0;
         for (Bytes argument : request) {
             bytes += argument.length();
         }
-        Plan plan = dispatcher.plan(session, request);
+        Plan plan =
+                verdict == LoginGate.Verdict.PASS
+                        ? dispatcher.plan(session, request)
+                        : gate.refusal(request);
         long heldBytes = bytes + plan.answerBytesMax(options.valueBytesMax());
         return new Planned(plan, request, bytes, heldBytes);
     }
@@ -138,9 +161,9 @@ final class RequestIntake {
         }
     }
 
-    /// Whether a request waits for memory; nothing should be read meanwhile.
+    /// Whether a request waits for memory or at the gate; nothing should be read meanwhile.
     boolean isReserving() {
-        return reserving;
+        return reserving || gate.isWaiting();
     }
 
     /// Whether memory is reserved for an incomplete request.

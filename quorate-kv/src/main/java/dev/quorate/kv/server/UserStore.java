@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Where the users of the Redis listeners are kept, and the rules of each as text. Thread-safe.
 public interface UserStore {
@@ -43,39 +44,38 @@ public interface UserStore {
     /// Calls a listener after each change.
     void listen(Runnable listener);
 
+    /// Completes with true once [#users] has every change that was made before the call, and with
+    /// false if that cannot be confirmed now. Does not block.
+    default CompletableFuture<Boolean> confirm() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /// Whether [#users] was confirmed recently enough for clients that have logged in before.
+    default boolean isRecent() {
+        return true;
+    }
+
+    /// A text that changes when a restore has replaced users.
+    default String restored() {
+        return "";
+    }
+
+    /// What happens while group 0 cannot confirm the users.
+    enum Unconfirmed {
+        /// Clients are refused.
+        REFUSE,
+        /// The last known users apply, if they were confirmed once since the node started.
+        LAST_KNOWN
+    }
+
     /// Users of the whole cluster.
     static UserStore of(SharedSettings settings) {
-        return new UserStore() {
+        return of(settings, Unconfirmed.REFUSE);
+    }
 
-            @Override
-            public Map<String, String> users() {
-                SortedMap<String, String> users = new TreeMap<>();
-                settings.all()
-                        .now()
-                        .tailMap(PREFIX)
-                        .forEach((name, rules) -> {
-                            if (name.startsWith(PREFIX) && !rules.isEmpty()) {
-                                users.put(name.substring(PREFIX.length()), rules);
-                            }
-                        });
-                return users;
-            }
-
-            @Override
-            public void save(String name, String rules) {
-                settings.set(PREFIX + name, rules);
-            }
-
-            @Override
-            public boolean replace(String name, String before, String after) {
-                return settings.replace(PREFIX + name, before, after);
-            }
-
-            @Override
-            public void listen(Runnable listener) {
-                var _ = settings.all().listen((_, _) -> listener.run());
-            }
-        };
+    /// The same with another policy.
+    static UserStore of(SharedSettings settings, Unconfirmed policy) {
+        return new ClusterUsers(settings, policy);
     }
 
     /// Users of one server, which are forgotten when the process ends.

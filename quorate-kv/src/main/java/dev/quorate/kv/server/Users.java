@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,8 @@ final class Users {
 
     private final AclLog log = new AclLog(InstantSource.system());
     private volatile Map<String, AccessRules> users = Map.of();
+    private volatile Map<String, String> stored = Map.of();
+    private volatile String restored = "";
 
     /// @param changed called after each change
     Users(UserStore store, Runnable changed) {
@@ -53,10 +56,41 @@ final class Users {
     }
 
     private synchronized void load() {
-        Map<String, AccessRules> loaded = new TreeMap<>();
-        loaded.put(DEFAULT, AccessRules.EVERYTHING);
-        store.users().forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
-        users = loaded;
+        String restore = store.restored(); // first: it changes after the users
+        Map<String, String> texts = store.users();
+        if (users.isEmpty() || !texts.equals(stored)) {
+            Map<String, AccessRules> loaded = new TreeMap<>();
+            loaded.put(DEFAULT, AccessRules.EVERYTHING);
+            texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
+            users = loaded;
+            stored = Map.copyOf(texts);
+        }
+        restored = restore;
+    }
+
+    /// See [UserStore#confirm].
+    CompletableFuture<Boolean> confirm() {
+        return store.confirm()
+                .thenApply(isCurrent -> {
+                    load(); // the store may call its listener later
+                    return isCurrent;
+                });
+    }
+
+    /// Whether any user was defined. If not, every client may do everything, and those that are
+    /// connected would stay so after a new password, too.
+    boolean areDefined() {
+        return !stored.isEmpty();
+    }
+
+    /// Whether clients that have logged in may go on without a confirmation.
+    boolean isRecent() {
+        return !areDefined() || store.isRecent();
+    }
+
+    /// See [UserStore#restored].
+    String restored() {
+        return restored;
     }
 
     /// @param rules as they are stored; empty if there is no such user

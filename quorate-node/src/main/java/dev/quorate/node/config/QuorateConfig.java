@@ -285,6 +285,15 @@ public record QuorateConfig(
                 settings.explain());
     }
 
+    /// The value of a setting, as text.
+    public String text(SettingKey setting) {
+        return explained.stream()
+                .filter(one -> one.setting() == setting)
+                .map(Settings.Effective::value)
+                .findFirst()
+                .orElse(setting.defaultText());
+    }
+
     private static SlowLogSettings slowLog(Settings settings) {
         int length = settings.count(SettingKey.REDIS_SLOWLOG_LENGTH);
         if (length > SlowLogSettings.LENGTH_MAX) {

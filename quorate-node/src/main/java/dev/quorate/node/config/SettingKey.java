@@ -159,6 +159,12 @@ public enum SettingKey {
             SettingType.FILE,
             "",
             "issuers of certificates that Redis clients must have (PEM); if empty, they need none"),
+    REDIS_UNCONFIRMED_USERS(
+            "redis.unconfirmed-users",
+            SettingType.ADMISSION,
+            "refuse",
+            "while group 0 cannot confirm users and passwords: refuse clients, or admit them as the"
+                    + " last-known users, which may be revoked"),
     REDIS_MAX_CLIENTS(
             "redis.max-clients",
             SettingType.COUNT,

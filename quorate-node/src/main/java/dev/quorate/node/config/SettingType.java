@@ -23,6 +23,7 @@ enum SettingType {
     ENGINE("rocksdb or memory"),
     TRANSPORT("quic or tcp"),
     CONSISTENCY("linearizable or lease"),
+    ADMISSION("refuse or last-known"),
     FRESHNESS("local, lease, linearizable, or a maximum age such as 10s"),
     PORT("a port from 0 to 65535"),
     URL("a URL such as http://127.0.0.1:4318, or nothing"),
@@ -58,6 +59,7 @@ enum SettingType {
                                     .allMatch(SettingType::isListedAddress);
             case ENGINE -> text.equals("rocksdb") || text.equals("memory");
             case TRANSPORT -> text.equals("quic") || text.equals("tcp");
+            case ADMISSION -> text.equals("refuse") || text.equals("last-known");
             case CONSISTENCY -> text.equals("linearizable") || text.equals("lease");
             case FRESHNESS -> text.equals("local") || CONSISTENCY.accepts(text) || isDuration(text);
             case PORT -> text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX;
@@ -71,7 +73,8 @@ enum SettingType {
     String normalized(String text) {
         String value = text.strip();
         return switch (this) {
-            case ENGINE, TRANSPORT, CONSISTENCY, FRESHNESS -> value.toLowerCase(Locale.ROOT);
+            case ENGINE, TRANSPORT, ADMISSION, CONSISTENCY, FRESHNESS ->
+                    value.toLowerCase(Locale.ROOT);
             case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
         };
     }

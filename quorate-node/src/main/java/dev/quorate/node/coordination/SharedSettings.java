@@ -18,8 +18,10 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.RequestId;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /// Settings of the whole cluster: short texts that every node has in memory, and can watch.
@@ -28,12 +30,16 @@ import java.util.function.BiConsumer;
 /// Names that begin with `cluster.` belong to Quorate, which checks their values.
 public final class SharedSettings {
 
+    private static final Duration RETRY = Duration.ofMillis(20);
+
+    private final GroupZero zero;
     private final MetadataClient metadata;
     private final SecureRandom random = new SecureRandom();
     private final Observed<SortedMap<String, String>> all;
 
     /// Used by [dev.quorate.node.Quorate].
     public SharedSettings(GroupZero zero, NodeBoot self, Observed.Changes changes) {
+        this.zero = zero;
         metadata = new MetadataClient(zero, self);
         all = new Observed<>(() -> zero.view().settings(), changes);
     }
@@ -41,6 +47,23 @@ public final class SharedSettings {
     /// All settings by name, as far as this node has seen.
     public Observed<SortedMap<String, String>> all() {
         return all;
+    }
+
+    /// Waits until this node has every change that was made before the call, on any node. Without
+    /// this, a node that has restarted or is cut off may have old values.
+    ///
+    /// @return false if group 0 has not confirmed that in time
+    public boolean confirm(Duration limit) {
+        long untilNanos = System.nanoTime() + limit.toNanos();
+        for (long left = limit.toNanos();
+                left > 0 && !Thread.currentThread().isInterrupted();
+                left = untilNanos - System.nanoTime()) {
+            if (zero.confirmOwnReplica(Duration.ofNanos(left))) {
+                return true;
+            }
+            LockSupport.parkNanos(RETRY.toNanos());
+        }
+        return false;
     }
 
     /// The value of a setting; empty if it was never set.
@@ -64,7 +87,7 @@ public final class SharedSettings {
     private void makeRoom(String name) {
         MetadataView view = metadata.view();
         if (!view.settings().containsKey(name) && Leftovers.areSettingsDue(view)) {
-            long _ = metadata.commit(new MetadataEntry.DropUnusedSettings());
+            metadata.tryCommit(new MetadataEntry.DropUnusedSettings());
         }
     }
 

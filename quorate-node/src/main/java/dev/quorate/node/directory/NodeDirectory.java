@@ -18,6 +18,7 @@ import dev.quorate.types.ReplicaId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.Stream;
@@ -70,6 +71,17 @@ public final class NodeDirectory {
     /// The directory itself.
     public Path root() {
         return root;
+    }
+
+    /// Creates the directory unless it exists. Only its owner may enter a new one: the journal has
+    /// all data and the hashes of passwords.
+    public void create() throws IOException {
+        if (!Files.isDirectory(root)) {
+            Files.createDirectories(root);
+            if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+            }
+        }
     }
 
     /// The node's identity.

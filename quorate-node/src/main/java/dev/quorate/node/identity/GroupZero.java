@@ -19,6 +19,12 @@ public interface GroupZero {
     /// @return the confirmed view; null if group 0 did not answer in time
     @Nullable MetadataView confirmed(Duration limit);
 
+    /// Like [#confirmed], but also fails while this node's replica is halted or quarantined. The
+    /// leader answers in its place then, and [#view] stays old.
+    default boolean confirmOwnReplica(Duration limit) {
+        return confirmed(limit) != null;
+    }
+
     /// Whether [#confirmed] has succeeded since this node started.
     boolean isCurrent();
 

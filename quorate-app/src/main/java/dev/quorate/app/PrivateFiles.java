@@ -1,0 +1,80 @@
+package dev.quorate.app;
+
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps other users of the machine from a node's data and secrets. Rights of the group stay: an
+/// operator or a container platform has given them on purpose.
+final class PrivateFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
+    private static final Set<PosixFilePermission> OTHERS =
+            Set.of(
+                    PosixFilePermission.OTHERS_READ,
+                    PosixFilePermission.OTHERS_WRITE,
+                    PosixFilePermission.OTHERS_EXECUTE);
+
+    private PrivateFiles() {}
+
+    /// Removes the rights of other users from the node's directory and the secrets in it. Files
+    /// elsewhere may be shared with other programs, and are not changed.
+    ///
+    /// @throws CommandFailure if a secret stays readable at the node's first start. Later that is a
+    ///   warning, because earlier releases accepted it, and an upgrade must not stop a node
+    static void protect(QuorateConfig config) throws IOException {
+        NodeDirectory node = new NodeDirectory(config.directory());
+        if (node.isBlank()
+                || !node.root().getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return;
+        }
+        Path home = node.root().toRealPath();
+        for (String name :
+                List.of(
+                        "admin.token",
+                        config.doors().redisTls().key(),
+                        config.doors().adminTls().key())) {
+            if (Files.isRegularFile(home.resolve(name))) {
+                Path secret = home.resolve(name).toRealPath();
+                if (secret.startsWith(home)) {
+                    restrict(secret);
+                }
+                if (Files.getPosixFilePermissions(secret)
+                        .contains(PosixFilePermission.OTHERS_READ)) {
+                    String problem =
+                            secret
+                                    + " may be read by others: replace it, or run chmod 600 on the"
+                                    + " file";
+                    if (!Files.exists(node.catalog()) || !Files.exists(node.journal())) {
+                        throw new CommandFailure(problem + ".");
+                    }
+                    LOG.warn("{}", problem);
+                }
+            }
+        }
+        restrict(home);
+    }
+
+    private static void restrict(Path path) {
+        try {
+            Set<PosixFilePermission> rights = new HashSet<>(Files.getPosixFilePermissions(path));
+            if (rights.removeAll(OTHERS)) {
+                Files.setPosixFilePermissions(path, rights);
+                LOG.warn("Removed the rights of other users from {}: it holds secrets", path);
+            }
+        } catch (IOException notOwner) {
+            LOG.warn(
+                    "Other users keep their rights to {}: run chmod o= on it ({})",
+                    path,
+                    notOwner.toString());
+        }
+    }
+}

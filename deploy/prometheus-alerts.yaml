@@ -14,6 +14,9 @@ groups:
         expr: max by (job) (quorate_groups_leaderless) > 0
         for: 1m
         annotations: {summary: "{{ $value }} groups have no leader"}
+      - alert: QuorateReplicasDiffer
+        expr: max by (job, group, replicas) (quorate_replica_mismatch) > 0
+        annotations: {summary: "Replicas of group {{ $labels.group }} differ ({{ $labels.replicas }}): run quorate check"}
       - alert: QuorateDiskSpace
         expr: quorate_disk_free_bytes < 10e9
         for: 5m

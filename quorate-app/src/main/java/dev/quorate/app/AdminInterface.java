@@ -6,6 +6,7 @@ import dev.quorate.app.admin.AdminServer;
 import dev.quorate.app.admin.AdminToken;
 import dev.quorate.app.admin.AdminUsers;
 import dev.quorate.app.admin.BackupsService;
+import dev.quorate.app.admin.ChecksService;
 import dev.quorate.app.admin.ClusterInfo;
 import dev.quorate.app.admin.Diagnostics;
 import dev.quorate.app.admin.DiagnosticsDocument;
@@ -88,7 +89,8 @@ public final class AdminInterface implements AutoCloseable {
                         new PlacementService(node, directory),
                         new BackupsService(backups),
                         new UsersService(users),
-                        new UpgradeService(self, Version.current(), node.upgrade()));
+                        new UpgradeService(self, Version.current(), node.upgrade()),
+                        new ChecksService(node));
         AdminServer server =
                 AdminServer.start(address, secure, routes, new AdminAccess(token, users));
         views.url = server.url();

@@ -221,6 +221,11 @@ final class AdminOptions {
         return spec.commandLine().getErr();
     }
 
+    /// Has the effect of `--output json`.
+    void useJson() {
+        format = Format.JSON;
+    }
+
     /// Whether the output is JSON.
     boolean isJson() {
         return format == Format.JSON;

@@ -119,8 +119,10 @@ record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> uncheck
                 problems.add("Node %d, %s: %s.".formatted(id, part.name(), part.trouble()));
             }
         }
+        List<String> mismatches = answer.info().mismatches();
+        mismatches.forEach(one -> problems.add("The " + one + ". See `quorate check`."));
         for (ClusterInfo.Replica replica : answer.info().groups()) {
-            if (!replica.trouble().isEmpty()) {
+            if (!replica.trouble().isEmpty() && !mismatches.contains(replica.trouble())) {
                 problems.add(
                         "Node %d, group %d: %s.".formatted(id, replica.group(), replica.trouble()));
             }

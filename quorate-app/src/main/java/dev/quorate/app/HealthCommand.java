@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
         name = "health",
         description = {
             "Asks all given nodes, and lists the problems of the cluster: nodes that are down,"
-                    + " groups with too few replicas, full disks, certificates that are not"
-                    + " renewed.",
+                + " groups with too few replicas, replicas that differ, full disks, certificates"
+                + " that are not renewed.",
             "Exit code 0 if there is none, 3 if there are problems.",
         })
 final class HealthCommand implements Callable<Integer> {

@@ -36,6 +36,7 @@ public final class Main implements Runnable {
                     StartCommand.class,
                     StatusCommand.class,
                     HealthCommand.class,
+                    CheckCommand.class,
                     TransferCommand.class,
                     NodesCommand.class,
                     GroupsCommand.class,

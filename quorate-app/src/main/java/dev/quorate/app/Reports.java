@@ -6,6 +6,7 @@ import dev.quorate.app.backup.ArchiveProgress;
 import dev.quorate.app.metrics.DiskUsage;
 import dev.quorate.app.metrics.NodeFigures;
 import dev.quorate.app.tracing.SpanCounts;
+import dev.quorate.check.Mismatch;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.KvCounters;
 import dev.quorate.node.ClusterView;
@@ -83,6 +84,9 @@ final class Reports {
                 status.groups().stream().map(Reports::replica).toList(),
                 status.parts().stream()
                         .map(part -> new ClusterInfo.Subsystem(part.name(), part.trouble()))
+                        .toList(),
+                quorate.checks().mismatches().entrySet().stream()
+                        .map(one -> Mismatch.message(one.getKey(), one.getValue()))
                         .toList());
     }
 
@@ -105,6 +109,7 @@ final class Reports {
                 quorate.durations(),
                 disk,
                 archive,
+                quorate.checks().overview().groups(),
                 redis == null ? null : redis.counters(),
                 spans,
                 security == null ? null : security.report().certificate().notAfter());

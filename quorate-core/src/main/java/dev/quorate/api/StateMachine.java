@@ -1,6 +1,7 @@
 package dev.quorate.api;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,20 @@ public interface StateMachine extends AutoCloseable {
 
     /// Creates a checkpoint of the state. Must be cheap: nothing is copied on this thread.
     Checkpoint checkpoint();
+
+    /// Opens a view of the present state, to compare it with the other replicas at the same log
+    /// index. Must be cheap, like [#checkpoint]. An exception ends only the comparison.
+    ///
+    /// @return null if the machine does not support it: then only its results are compared
+    default @Nullable StateScan scan() {
+        return null;
+    }
+
+    /// The digest by which the replicas' results of a command are compared. Called for each
+    /// command. Override it if equal results can have different bytes.
+    default long digestOf(Bytes command, Bytes result) {
+        return Hash64.of(result);
+    }
 
     /// Replaces the state with the checkpoint of another replica, durably and atomically: after a
     /// crash either the old or the new state is there, and [#durableApplied()] shows which (rule

@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.check.CheckEntry;
+import dev.quorate.check.CheckTable;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.shard.Tick;
@@ -43,6 +45,18 @@ interface Applier {
 
         @Override
         public void apply(GroupReplica group, List<Entry> entries) {
+            for (int i = 0; i < entries.size(); i++) {
+                if (CheckEntry.in(entries.get(i)) instanceof CheckEntry.Replace replace
+                        && !replace.spares(
+                                group.record().self(),
+                                new CheckTable(metadata.view()).repair(group.id()))) {
+                    if (i > 0) {
+                        turn.emit(new NodeEffect.Apply(group.id(), entries.subList(0, i)));
+                    }
+                    group.suspend(replace);
+                    return;
+                }
+            }
             turn.emit(new NodeEffect.Apply(group.id(), entries));
         }
 
@@ -67,6 +81,7 @@ interface Applier {
 
         @Override
         public void restore(GroupReplica group, SnapshotMeta meta) {
+            group.copyIfDisputed(new CheckTable(metadata.view()));
             turn.emit(new NodeEffect.Restore(group.id(), meta));
         }
     }

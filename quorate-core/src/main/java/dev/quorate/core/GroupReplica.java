@@ -1,6 +1,10 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.check.CheckEntry;
+import dev.quorate.check.CheckMessage;
+import dev.quorate.check.CheckRecord;
+import dev.quorate.check.CheckTable;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Effects;
@@ -45,6 +49,8 @@ final class GroupReplica {
     private int remembered;
     private @Nullable String halted;
     private @Nullable String applyStopped;
+    // the entry before which the state machine is suspended
+    private CheckEntry.@Nullable Replace suspendedAt;
     private boolean gone;
     private boolean queued;
 
@@ -278,10 +284,53 @@ final class GroupReplica {
             lane.stopped();
             return;
         }
+        suspendedAt = null;
         lane.reopen();
         reads.applied(0, 0);
         step(new RaftInput.Closed());
         turn.emit(new NodeEffect.Open(id()));
+    }
+
+    /// Stops the state machine before an entry that it must not apply; Raft then asks for a
+    /// snapshot.
+    void suspend(CheckEntry.Replace entry) {
+        suspendedAt = entry;
+        turn.emit(
+                new NodeEffect.Suspend(
+                        id(), "a repair replaces its state with that of " + entry.source().node()));
+    }
+
+    /// Whether the state machine waits for the snapshot of a repair.
+    boolean awaitsRepair() {
+        return suspendedAt != null;
+    }
+
+    /// Reopens a suspended state machine if a later repair has this replica as its source.
+    ///
+    /// @return whether it did
+    boolean resumeIfSpared(CheckTable checks) {
+        if (suspendedAt == null
+                || applyStopped == null
+                || !raft.servesReads()
+                || !suspendedAt.spares(record.self(), checks.repair(id()))) {
+            return false;
+        }
+        applyStopped = null;
+        wentBack();
+        step(new RaftInput.ApplyResumed());
+        return true;
+    }
+
+    /// Starts to copy the state to a file before it is overwritten or deleted, if the group's
+    /// replicas are known to differ: it may be the only correct one. At most one copy per complete
+    /// comparison.
+    void copyIfDisputed(CheckTable checks) {
+        CheckRecord known = checks.record(id());
+        if (!known.mismatches().isEmpty()) {
+            turn.emit(
+                    new NodeEffect.Inspect(
+                            id(), null, new CheckMessage.AskCopy(known.clearedMicros())));
+        }
     }
 
     /// Handles a failed restore: the content of the state machine is undefined now.
@@ -309,6 +358,7 @@ final class GroupReplica {
     void restored(SnapshotMeta meta) {
         lane.restored();
         applyStopped = null;
+        suspendedAt = null;
         if (!works()) {
             return;
         }

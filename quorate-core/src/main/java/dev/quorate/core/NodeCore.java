@@ -21,6 +21,7 @@ import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.wire.PeerMessage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ public final class NodeCore {
     private final Quarantine quarantine;
     private final ReplicaRegistry registry;
     private final ShardMover mover;
+    private final ReplicaChecker checker;
     private final OperatorRequests operators;
     private final Clocks clocks;
     private final LogMemory memory;
@@ -99,6 +101,7 @@ public final class NodeCore {
                 new ReplicaRegistry(
                         config, random, turn, metadata, hints, gone, reports, quarantine, requests);
         mover = new ShardMover(config, turn, metadata, requests, ownAnswers, registry::find);
+        checker = new ReplicaChecker(self, turn, metadata, requests, ownAnswers, registry);
         operators = new OperatorRequests(config, turn, requests, registry);
         memory = new LogMemory(config, now, turn);
         clocks = new Clocks(config.self(), config.timing().heartbeat().toNanos(), now, turn);
@@ -112,6 +115,12 @@ public final class NodeCore {
         check.versions(versionOf);
     }
 
+    /// Sets the interval at which the states of replicas are compared without a request; zero, the
+    /// default, for never. Called before the first step, if at all.
+    public void compareStatesEvery(Duration interval) {
+        checker.compareStatesEvery(interval);
+    }
+
     /// The latest monotonic time at which [NodeInput.Wakeup] must be stepped.
     public long nextDeadlineNanos() {
         long deadline = requests.nextDeadlineNanos();
@@ -123,6 +132,9 @@ public final class NodeCore {
         }
         if (deadline - mover.nextDeadlineNanos() > 0) {
             deadline = mover.nextDeadlineNanos();
+        }
+        if (deadline - checker.nextDeadlineNanos() > 0) {
+            deadline = checker.nextDeadlineNanos();
         }
         long hosted = registry.nextDeadlineNanos();
         return deadline - hosted < 0 ? deadline : hosted;
@@ -236,6 +248,8 @@ public final class NodeCore {
             case NodeInput.LogRead(GroupId group, ReplicaId peer, List<Entry> entries) ->
                     registry.step(group, new RaftInput.LogRead(peer, entries));
             case NodeInput.ShardCopied copied -> mover.copied(copied);
+            case NodeInput.Inspected(GroupId group, NodeId asker, var response) ->
+                    checker.send(asker, group, response);
             case NodeInput.SnapshotTaken taken -> snapshotTaken(taken);
             case NodeInput.SnapshotFetched(GroupId group, SnapshotMeta meta) ->
                     registry.step(group, new RaftInput.SnapshotFetched(meta));
@@ -249,6 +263,7 @@ public final class NodeCore {
             }
             case NodeInput.StateRoom(GroupId group, boolean isFull) -> {
                 turn.admission().full(group, isFull);
+                checker.stateRoom(group, isFull);
                 registry.roomChanged();
             }
             case NodeInput.JournalShare(GroupId group, boolean isOver) -> {
@@ -267,6 +282,7 @@ public final class NodeCore {
                 clocks.ask(view(), registry.all());
                 hints.announce(view(), registry.all());
                 registry.wakeup();
+                checker.wakeup();
                 memory.enforce(registry);
             }
         }
@@ -348,6 +364,8 @@ public final class NodeCore {
                     turn.loads().add(from, load, turn.now().nanos());
             case PeerMessage.SizeReport(var sizes) ->
                     turn.loads().stored(from, sizes, turn.now().nanos());
+            case PeerMessage.Check(GroupId group, var content) ->
+                    checker.received(from, group, content);
             case PeerMessage.Support support -> registry.sleeping().received(from, support);
             // a refused request is answered separately; a refused Raft message counts as lost, and
             // the shell has logged it

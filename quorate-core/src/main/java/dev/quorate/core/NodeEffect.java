@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.check.CheckMessage;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.raft.Configuration;
@@ -132,6 +133,15 @@ public sealed interface NodeEffect {
         /// Ends the copy.
         public static final long END = -1;
     }
+
+    /// Asks the state machine's lane about digests or a copy of the state. Completed at once by
+    /// [NodeInput.Inspected], unless there is no asker.
+    record Inspect(GroupId group, @Nullable NodeId asker, CheckMessage.Question question)
+            implements ForStateMachine {}
+
+    /// Closes a state machine whose state a repair replaces, until a [Restore] or [Open]. Completed
+    /// by [NodeInput.ApplyFailed] with this cause.
+    record Suspend(GroupId group, String cause) implements ForStateMachine {}
 
     /// Takes a snapshot of the state machine for followers to fetch. Completed by
     /// [NodeInput.SnapshotTaken] or [NodeInput.SnapshotFailed].

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
+import dev.quorate.check.CheckMessage;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
@@ -139,6 +140,10 @@ public sealed interface NodeInput {
             UNSUPPORTED
         }
     }
+
+    /// The lane's response to a [NodeEffect.Inspect].
+    record Inspected(GroupId group, NodeId asker, CheckMessage.Response response)
+            implements NodeInput {}
 
     /// A snapshot was taken.
     ///

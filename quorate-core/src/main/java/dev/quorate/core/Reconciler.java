@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.check.CheckTable;
+import dev.quorate.check.Repair;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Raft;
@@ -75,6 +77,10 @@ final class Reconciler {
         if (MembershipPlan.isSettled(info, current)) {
             settled.put(group.id(), new Settled(info, current));
             return;
+        }
+        Repair repair = new CheckTable(metadata.view()).repair(group.id());
+        if (group.awaitsRepair() || (repair != null && repair.needsSource())) {
+            return; // a change could remove the only replica with a usable state
         }
         List<Member> answering = raft.answering(turn.now());
         // a member that does not answer keeps counting as caught up while the log does not grow

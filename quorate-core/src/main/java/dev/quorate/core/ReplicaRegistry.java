@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.check.CheckTable;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Configuration;
@@ -341,6 +342,7 @@ final class ReplicaRegistry implements GroupHost {
     private void destroy() {
         while (!toDestroy.isEmpty() && turn.credits().takeJournal()) {
             GroupReplica group = toDestroy.removeFirst();
+            group.copyIfDisputed(new CheckTable(metadata.view()));
             long ticket = ++lastTicket;
             remove(group);
             inFlight.add(new InFlight.End(ticket, group.id()));

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.check.CheckEntry;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
@@ -137,6 +138,7 @@ final class Requests {
             refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
         } else if (request.kind() == Kind.SESSION_WRITE
                 && !ShardChange.isOne(request.payload())
+                && !CheckEntry.isOne(request.payload())
                 && group.remembered() >= limits.rememberedMax()) {
             refuse(
                     request,

@@ -1,10 +1,12 @@
 package dev.quorate.core;
 
+import dev.quorate.check.Mismatch;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Events of a node as values: the shell writes them to the log, the simulator hashes them.
@@ -33,6 +35,9 @@ public sealed interface Trace {
 
     /// The state machine of a group has stopped on this node; an operator must act.
     record ApplyStopped(GroupId group, String cause) implements Trace {}
+
+    /// The replicas of a group that this node leads differ; an operator must act.
+    record ReplicasDiffer(GroupId group, List<Mismatch> mismatches) implements Trace {}
 
     /// Group 0 accepted the cluster's founding.
     record Founded(int groups, int nodes) implements Trace {}

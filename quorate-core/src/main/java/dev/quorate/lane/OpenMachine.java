@@ -30,6 +30,7 @@ final class OpenMachine {
     private final SessionedMachine sessions;
     private final StateStore states;
     private final ShardCopies copies = new ShardCopies();
+    private final ReplicaDigests digests;
     private LogPosition begins;
     private long beginsMicros;
     private LogPosition applied;
@@ -49,6 +50,7 @@ final class OpenMachine {
             GroupId group,
             StateMachine machine,
             StateStore states,
+            InspectionRunner inspections,
             LogPosition begins,
             long beginsMicros) {
         this.group = group;
@@ -57,6 +59,8 @@ final class OpenMachine {
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
+        digests = new ReplicaDigests(machine, inspections::opened);
+        sessions.observe(digests);
         flushed = machine.durableApplied();
         // the term of the last durable entry is known only if that is the log's beginning;
         // otherwise the entry itself brings it, when it is applied again
@@ -89,6 +93,10 @@ final class OpenMachine {
 
     StateMachine machine() {
         return machine;
+    }
+
+    ReplicaDigests digests() {
+        return digests;
     }
 
     /// The effect that reopens this machine.
@@ -131,6 +139,7 @@ final class OpenMachine {
         for (Apply batch : batches) {
             entries.addAll(batch.entries());
         }
+        digests.expect(entries);
         unfinished = List.copyOf(batches);
         complete(sessions.apply(entries), completions);
     }
@@ -191,6 +200,7 @@ final class OpenMachine {
     /// Closes the machine.
     void close() {
         copies.close();
+        digests.reset();
         machine.close();
     }
 
@@ -204,6 +214,7 @@ final class OpenMachine {
     /// Replaces the state by a snapshot, durably (rule R4).
     void restore(SnapshotMeta meta, StateMachine.SnapshotReader in) {
         copies.close();
+        digests.reset();
         sessions.restore(meta.index(), in);
         begins = meta.position();
         beginsMicros = meta.stampMicros();

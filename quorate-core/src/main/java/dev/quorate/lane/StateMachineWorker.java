@@ -6,6 +6,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeEffect.Drop;
@@ -49,6 +50,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private final Completions completions;
     private final LaneLog log;
     private final QueryRunner queries;
+    private final InspectionRunner inspections;
     private final long flushEveryNanos;
     private final Map<GroupId, OpenMachine> machines = new TreeMap<>();
     private final Set<GroupId> failed = new TreeSet<>();
@@ -76,6 +78,28 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             LaneLog log,
             long flushEveryNanos,
             long firstFlushNanos) {
+        this(
+                factory,
+                snapshots,
+                states,
+                CheckResources.WITHOUT_FILES,
+                completions,
+                log,
+                flushEveryNanos,
+                firstFlushNanos);
+    }
+
+    /// Creates a worker whose replicas can be repaired.
+    public StateMachineWorker(
+            StateMachineFactory factory,
+            SnapshotExchange snapshots,
+            StateStore states,
+            CheckResources checks,
+            Completions completions,
+            LaneLog log,
+            long flushEveryNanos,
+            long firstFlushNanos) {
+        inspections = new InspectionRunner(checks, completions);
         this.factory = factory;
         this.snapshots = snapshots;
         this.states = states;
@@ -95,6 +119,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     @Override
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
+        inspections.at(now);
         ForStateMachine effect = queue.poll();
         if (effect != null) {
             execute(effect, queue);
@@ -112,7 +137,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             flushAtNanos = now.nanos() + FULL_RETRY_NANOS;
             waitNanos = Math.min(waitNanos, FULL_RETRY_NANOS);
         }
-        return waitNanos;
+        return Math.min(waitNanos, inspections.advance());
     }
 
     @Override
@@ -128,7 +153,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (waiting != null && !waiting.isEmpty()) {
             if (effect instanceof Drop) {
                 abandon(effect.group(), waiting); // dropping the state may free space
-            } else if (!(effect instanceof Query)) {
+            } else if (!(effect instanceof Query || effect instanceof NodeEffect.Inspect)) {
                 waiting.add(effect);
                 return;
             }
@@ -139,6 +164,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 case Apply apply -> apply(apply, queue);
                 case Query query -> query(query);
                 case CopyShard copy -> copy(copy);
+                case NodeEffect.Inspect request ->
+                        inspections.inspect(request, machines.get(request.group()));
+                case NodeEffect.Suspend(GroupId group, String cause) -> suspend(group, cause);
                 case TakeSnapshot(GroupId group) -> takeSnapshot(group);
                 case Restore(GroupId group, SnapshotMeta meta) -> restore(group, meta);
                 case Drop(GroupId group) -> drop(group);
@@ -265,7 +293,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private OpenMachine newMachine(Open open) {
         GroupId group = open.group();
-        return new OpenMachine(group, create(group), states, open.begins(), open.beginsMicros());
+        return new OpenMachine(
+                group, create(group), states, inspections, open.begins(), open.beginsMicros());
     }
 
     private StateMachine create(GroupId group) {
@@ -321,6 +350,16 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
     }
 
+    private void suspend(GroupId group, String cause) {
+        OpenMachine machine = machines.remove(group);
+        if (machine
+                != null) { // otherwise it has failed, or is reopened and reaches the entry again
+            close(group, machine);
+            reopening.put(group, machine.reopening());
+            completions.post(new NodeInput.ApplyFailed(group, cause));
+        }
+    }
+
     private void takeSnapshot(GroupId group) {
         OpenMachine machine = machines.get(group);
         String why = null;
@@ -341,7 +380,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private void restore(GroupId group, SnapshotMeta meta) {
         OpenMachine machine = machines.get(group);
         if (machine == null) {
-            machine = new OpenMachine(group, openOrDiscard(group), states, LogPosition.ZERO, 0);
+            machine =
+                    new OpenMachine(
+                            group, openOrDiscard(group), states, inspections, LogPosition.ZERO, 0);
             machines.put(group, machine);
             failed.remove(group);
             reopening.remove(group);

@@ -63,7 +63,7 @@ final class FollowerProtocol {
             reject(from, previous, request.round());
             return;
         }
-        if (takesNothing()) {
+        if (takesNothing(request)) {
             return; // the leader will send them again
         }
         long taken = merge(now, request, previous.index(), entries);
@@ -74,11 +74,17 @@ final class FollowerProtocol {
 
     /// Whether to ignore entries, because the disk is too slow (rule R10) or the state machine has
     /// stopped (rule R9).
-    private boolean takesNothing() {
+    private boolean takesNothing(AppendRequest request) {
         RaftConfig.Limits limits = replica.config().limits();
         long waiting = log.lastIndex() - replica.applier().durablyApplied();
+        // a restarted leader can apply entries, and so take the snapshot, only after a commit in
+        // its term
+        boolean isNeeded =
+                request.commitIndex() <= log.lastIndex()
+                        && log.termAt(replica.commitIndex()) < replica.term();
         return persistence.unwrittenBytes() > limits.inflightBytes()
                 || (replica.applyFailed()
+                        && !isNeeded
                         && waiting > (long) STOPPED_FACTOR * limits.retainEntries());
     }
 

@@ -282,6 +282,7 @@ public final class Raft {
             case RaftInput.DurablyApplied(long index) -> replica.durablyApplied(index, out);
             case RaftInput.Closed() -> replica.applier().closed();
             case RaftInput.ApplyStopped() -> installer.applyStopped(now);
+            case RaftInput.ApplyResumed() -> replica.applyFailed(false);
             case RaftInput.Room(boolean isShort) -> replica.lacksRoom(isShort);
             case RaftInput.LogRead(ReplicaId peer, List<Entry> entries) ->
                     logRead(now, peer, entries, credits, out);

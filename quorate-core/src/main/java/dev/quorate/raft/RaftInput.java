@@ -78,6 +78,9 @@ public sealed interface RaftInput {
     /// The state machine has stopped: this replica must not lead (rule R9).
     record ApplyStopped() implements RaftInput {}
 
+    /// The stopped state machine is being reopened, and needs no snapshot any more.
+    record ApplyResumed() implements RaftInput {}
+
     /// The state machine has lost its volatile state and is about to be reopened.
     record Closed() implements RaftInput {}
 

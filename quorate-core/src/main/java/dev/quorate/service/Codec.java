@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values of one type to bytes and back.
@@ -20,4 +21,10 @@ public interface Codec<T extends @Nullable Object> {
     ///
     /// @throws IllegalArgumentException if these bytes are not an encoded value
     T decode(Bytes encoded);
+
+    /// The digest by which replicas compare an encoded answer or state. Override it if equal values
+    /// can have different bytes, as the elements of a hash table do.
+    default long digest(Bytes encoded) {
+        return Hash64.of(encoded);
+    }
 }

@@ -33,6 +33,10 @@ final class HostedService {
         return history.after(query.after(), key == null ? null : Bytes.utf8(key), applied).encode();
     }
 
+    TypedState<?, ?, ?, ?> state() {
+        return state;
+    }
+
     long wakeAtMicros() {
         return state.state().wakeAtMicros();
     }

@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -138,6 +139,19 @@ final class ServiceMachine implements ShardedStateMachine {
         List<Remembered> all = new ArrayList<>();
         remembered.forEach((name, result) -> all.add(new Remembered(name, result)));
         return all;
+    }
+
+    @Override
+    public StateScan scan() {
+        return new ServiceScan(services.values());
+    }
+
+    /// Leaves out the text of a refusal: that of an exception depends on the JVM.
+    @Override
+    public long digestOf(Bytes command, Bytes result) {
+        return ServiceAnswer.decode(result) instanceof ServiceAnswer.Value(Bytes answer)
+                ? hosted(ServiceRequest.serviceOf(command)).state().codecs().answer().digest(answer)
+                : 0;
     }
 
     // ---- moves of vShards -----------------------------------------------------------------------

@@ -17,6 +17,11 @@ public record SessionCommand(SessionKey key, Bytes command) {
         return Bytes.wrap(out.array());
     }
 
+    /// Whether the payload of a session entry is a client's write, and not one of Quorate's own.
+    public static boolean isOne(Bytes payload) {
+        return !payload.isEmpty() && payload.at(0) == 1;
+    }
+
     /// Reads what [#encode()] wrote.
     ///
     /// @throws IllegalArgumentException if it is not a session write

@@ -6,6 +6,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.check.CheckEntry;
 import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
@@ -28,7 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// which writes are new. It also refuses writes to vShards that the group does not own (rule R17),
 /// and applies the steps of their moves. One lane owns it.
 public final class SessionedMachine {
+    /// Sees each entry that takes effect, with its complete result, also if no client waits for it.
+    public interface Observer {
+        /// Called in log order. At a [CheckEntry] the machine has applied no later entry.
+        ///
+        /// @param result null if entries of its kind have none
+        void applied(Entry entry, @Nullable EntryResult result);
+    }
+
     private final StateMachine machine;
+    private Observer observer = (_, _) -> {};
     private SessionTable sessions;
     private ShardTable shards;
     private List<Bytes> forget = new ArrayList<>();
@@ -37,6 +47,7 @@ public final class SessionedMachine {
     // the entries of the current call, the number of those taken, and the results so far
     private List<Entry> entries = List.of();
     private int taken;
+    private int observed;
     private List<EntryResult> results = new ArrayList<>();
     private @Nullable Batch unfinished;
 
@@ -46,6 +57,11 @@ public final class SessionedMachine {
         this.sessions = new SessionTable(machine.remembered());
         this.shards = new ShardTable(machine.remembered());
         this.appliedIndex = machine.durableApplied();
+    }
+
+    /// Sets the observer.
+    public void observe(Observer next) {
+        observer = next;
     }
 
     /// The wrapped machine.
@@ -91,6 +107,7 @@ public final class SessionedMachine {
     public List<EntryResult> apply(List<Entry> next) {
         entries = next;
         taken = 0;
+        observed = 0;
         results = new ArrayList<>(next.size());
         return again();
     }
@@ -100,10 +117,25 @@ public final class SessionedMachine {
         while (unfinished != null || taken < entries.size()) {
             Batch batch = unfinished == null ? nextBatch() : unfinished;
             unfinished = batch;
-            results.addAll(batch.run());
+            results.addAll(observed(batch.run()));
             unfinished = null;
         }
         return results;
+    }
+
+    /// Shows the results of the last batch to the observer, and returns them.
+    private List<EntryResult> observed(List<EntryResult> produced) {
+        for (int next = 0; observed < taken; observed++) {
+            Entry entry = entries.get(observed);
+            boolean hasResult =
+                    entry.kind() == Entry.Kind.COMMAND
+                            || entry.kind() == Entry.Kind.SESSION_COMMAND;
+            EntryResult result = hasResult ? produced.get(next++) : null;
+            if (entry.index() > appliedIndex) {
+                observer.applied(entry, result);
+            }
+        }
+        return produced;
     }
 
     /// Collects the next entries for one call of the machine. A change of a vShard is a batch of
@@ -112,7 +144,9 @@ public final class SessionedMachine {
         Batch batch = new Batch();
         for (int first = taken; taken < entries.size(); taken++) {
             Entry entry = entries.get(taken);
-            boolean isAlone = entry.index() > appliedIndex && changesShards(entry);
+            boolean isAlone =
+                    entry.index() > appliedIndex
+                            && (changesShards(entry) || CheckEntry.in(entry) != null);
             if (isAlone && taken > first) {
                 return batch;
             }
@@ -144,6 +178,8 @@ public final class SessionedMachine {
             case SESSION_COMMAND -> {
                 if (ShardChange.isOne(entry.payload())) {
                     shardChange(entry, batch);
+                } else if (CheckEntry.isOne(entry.payload())) {
+                    batch.answer(Bytes.EMPTY);
                 } else {
                     sessionCommand(entry, batch);
                 }

@@ -123,7 +123,9 @@ public enum FrameType {
     SIZE_REPORT(34, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.SIZES_BYTES_MAX, Feature.SIZES),
     /// [AnswerPart].
     ANSWER_PART(
-            35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX, Feature.ANSWER_PARTS);
+            35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX, Feature.ANSWER_PARTS),
+    /// [PeerMessage.Check].
+    CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -216,6 +218,7 @@ public enum FrameType {
             case LoadReport _ -> LOAD_REPORT;
             case SizeReport _ -> SIZE_REPORT;
             case Support _ -> SUPPORT;
+            case PeerMessage.Check _ -> CHECK;
         };
     }
 
@@ -262,6 +265,7 @@ public enum FrameType {
                         case Raft raft -> bulkLane(raft.group().value(), lanes);
                         case Forward forward -> bulkLane(forward.group().value(), lanes);
                         case AnswerPart part -> bulkLane(part.requestId(), lanes);
+                        case PeerMessage.Check check -> bulkLane(check.group().value(), lanes);
                         case Answer answer -> bulkLane(answer.requestId(), lanes);
                         case Leads _,
                                 Cancel _,

@@ -2,12 +2,15 @@ package dev.quorate.wire;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.check.CheckCodec;
+import dev.quorate.check.CheckMessage;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.swim.SupportMessage;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
+import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
@@ -76,6 +79,8 @@ public final class PeerCodec {
                     case OwnAddress own -> 12 + Bytes.utf8(own.linksAddress()).length();
                     case PeerAddress peer -> 20 + Bytes.utf8(peer.linksAddress()).length();
                     case Invitation invitation -> 12 + 16 * invitation.founders().size();
+                    case PeerMessage.Check check ->
+                            12 + CheckCodec.encode(check.message()).length();
                     case ClockRequest _ -> 8;
                     case ClockReply _ -> 16;
                     case LoadReport report -> LoadCodec.encodedBytes(report.load());
@@ -155,6 +160,11 @@ public final class PeerCodec {
                     target.putLong(founder.node().value()).putLong(founder.replica().value());
                 }
             }
+            case PeerMessage.Check(GroupId group, CheckMessage content) -> {
+                Bytes encoded = CheckCodec.encode(content);
+                target.putLong(group.value()).putInt(encoded.length());
+                encoded.writeTo(target);
+            }
             case ClockRequest(long askedNanos) -> target.putLong(askedNanos);
             case ClockReply(long askedNanos, long wallMicros) ->
                     target.putLong(askedNanos).putLong(wallMicros);
@@ -188,6 +198,7 @@ public final class PeerCodec {
                     ClockReply _,
                     LoadReport _,
                     SizeReport _,
+                    PeerMessage.Check _,
                     Support _ ->
                     0;
         };
@@ -287,6 +298,7 @@ public final class PeerCodec {
             case GOSSIP -> new Gossip(in.bytes("datagram"));
             case OWN_ADDRESS -> ownAddress(in);
             case PEER_ADDRESS -> peerAddress(in);
+            case CHECK -> check(in);
             case INVITATION -> invitation(in);
             case CLOCK_REQUEST -> new ClockRequest(in.i64("asked at"));
             case CLOCK_REPLY -> new ClockReply(in.i64("asked at"), in.i64("wall clock"));
@@ -332,6 +344,15 @@ public final class PeerCodec {
             return new AnswerPart(header.requestId, totalBytes, checksum, offset, part);
         }
         throw new MalformedFrame("a part that is not within a result");
+    }
+
+    private static PeerMessage.Check check(FrameReader in) {
+        GroupId group = new GroupId(in.u63("group"));
+        try {
+            return new PeerMessage.Check(group, CheckCodec.message(in.bytes("message")));
+        } catch (MalformedBytes malformed) {
+            throw new MalformedFrame("a message of a check: " + malformed.getMessage());
+        }
     }
 
     private static Refusal refused(FrameReader in) {
@@ -454,6 +475,7 @@ public final class PeerCodec {
                     CLOCK_REPLY,
                     LOAD_REPORT,
                     SIZE_REPORT,
+                    CHECK,
                     SUPPORT ->
                     throw new IllegalStateException(type + " is not a message between replicas");
         };

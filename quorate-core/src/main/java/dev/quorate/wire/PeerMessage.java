@@ -2,6 +2,7 @@ package dev.quorate.wire;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.check.CheckMessage;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.swim.SupportMessage;
@@ -187,4 +188,7 @@ public sealed interface PeerMessage {
         /// Replicate a command once, however often it is sent.
         SESSION_WRITE,
     }
+
+    /// A step in the comparison or repair of a group's replicas. Sent from cluster version 4 on.
+    record Check(GroupId group, CheckMessage message) implements PeerMessage {}
 }

@@ -88,6 +88,8 @@ class CorePurityTest {
                 .definedBy("dev.quorate.placement..")
                 .layer("enrolment")
                 .definedBy("dev.quorate.enrolment..")
+                .layer("check")
+                .definedBy("dev.quorate.check..")
                 .layer("session")
                 .definedBy("dev.quorate.session..")
                 .layer("shard")
@@ -121,6 +123,7 @@ class CorePurityTest {
                         "metadata",
                         "enrolment",
                         "shard",
+                        "check",
                         "session",
                         "service",
                         "wire",
@@ -131,11 +134,14 @@ class CorePurityTest {
                 .whereLayer("placement")
                 .mayOnlyBeAccessedByLayers("wire", "core")
                 .whereLayer("metadata")
-                .mayOnlyBeAccessedByLayers("placement", "enrolment", "wire", "core", "recovery")
+                .mayOnlyBeAccessedByLayers(
+                        "placement", "enrolment", "check", "wire", "core", "recovery")
+                .whereLayer("check")
+                .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane")
                 .whereLayer("session")
                 .mayOnlyBeAccessedByLayers("core", "lane")
                 .whereLayer("raft")
-                .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane", "recovery")
+                .mayOnlyBeAccessedByLayers("check", "session", "wire", "core", "lane", "recovery")
                 .whereLayer("swim")
                 .mayOnlyBeAccessedByLayers("wire", "core")
                 .check(CORE);

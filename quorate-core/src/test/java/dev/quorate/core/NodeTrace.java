@@ -56,6 +56,7 @@ final class NodeTrace {
                     PeerMessage.LoadReport _,
                     PeerMessage.SizeReport _,
                     PeerMessage.AnswerPart _,
+                    PeerMessage.Check _,
                     PeerMessage.Support _,
                     PeerMessage.Invitation _ ->
                     Optional.empty();

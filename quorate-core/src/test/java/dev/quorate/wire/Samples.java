@@ -2,6 +2,10 @@ package dev.quorate.wire;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.check.Aspect;
+import dev.quorate.check.CheckMessage;
+import dev.quorate.check.Digests;
+import dev.quorate.check.ResultSpan;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
@@ -107,6 +111,17 @@ final class Samples {
                                 6,
                                 Outcome.Served.WRITTEN,
                                 Bytes.utf8("part"))));
+        Digests.Sum digests = new Digests.Sum();
+        digests.add(Aspect.RESULTS, 7, 0x1122334455667788L);
+        all.put(
+                "check",
+                new PeerMessage.Check(
+                        new GroupId(3),
+                        new CheckMessage.Response(
+                                new CheckMessage.AskResults(4),
+                                new CheckMessage.Spans(
+                                        9,
+                                        List.of(new ResultSpan(5, 9, 1_000, digests.digests()))))));
         all.put("peer-address", new PeerMessage.PeerAddress(new NodeId(3), 7, "127.0.0.1:7000"));
         all.put("gossip", new PeerMessage.Gossip(Bytes.utf8("a datagram")));
         all.put("clock-request", new PeerMessage.ClockRequest(12_345));

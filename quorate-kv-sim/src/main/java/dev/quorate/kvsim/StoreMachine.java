@@ -5,6 +5,7 @@ import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.api.StateScan;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.state.ExportRequest;
 import dev.quorate.kv.state.KvStateMachine;
@@ -111,6 +112,11 @@ final class StoreMachine implements StoredMachine, ShardedStateMachine {
     @Override
     public List<Remembered> remembered() {
         return store.remembered();
+    }
+
+    @Override
+    public StateScan scan() {
+        return store.scan();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect.ForStateMachine;
+import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.Completions;
 import dev.quorate.lane.LaneLog;
 import dev.quorate.lane.LaneWorker;
@@ -38,6 +39,7 @@ final class ApplyLanes {
             StateMachineFactory factory,
             SnapshotExchange snapshots,
             StateStore states,
+            CheckResources checks,
             int lanes,
             Duration flushEvery,
             Completions completions) {
@@ -49,7 +51,14 @@ final class ApplyLanes {
         for (int i = 0; i < lanes; i++) {
             StateMachineWorker worker =
                     new StateMachineWorker(
-                            factory, snapshots, states, completions, log, everyNanos, firstNanos);
+                            factory,
+                            snapshots,
+                            states,
+                            checks,
+                            completions,
+                            log,
+                            everyNanos,
+                            firstNanos);
             all.workers.add(worker);
             all.lanes.add(Lane.start("quorate-apply-" + i, all.measured(worker, i), () -> {}));
         }

@@ -84,6 +84,11 @@ public final class Json {
         }
 
         @Override
+        public long digest(Bytes encoded) {
+            return JsonDigest.of(encoded);
+        }
+
+        @Override
         public T decode(Bytes encoded) {
             try {
                 return reader.readValue(encoded.toByteArray());

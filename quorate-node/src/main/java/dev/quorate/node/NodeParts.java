@@ -1,6 +1,8 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.check.CheckTable;
+import dev.quorate.check.Mismatch;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect.ForJournal;
@@ -29,6 +31,7 @@ import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
 import dev.quorate.transport.Links;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
@@ -119,8 +122,14 @@ final class NodeParts {
         Snapshots snapshots = Snapshots.start(catalog.self(), store.store(), transfer, mailbox);
         register("transfers", snapshots::close, "snapshots");
         SavedStates states = start.openStates(begun);
-        register("states", states::close);
-        machines = start.machines(begun, factory, snapshots, states.files(), mailbox);
+        ReplacedStateFiles replaced = new ReplacedStateFiles(directory);
+        register(
+                "states",
+                () -> {
+                    replaced.close();
+                    states.close();
+                });
+        machines = start.machines(begun, factory, snapshots, states.files(), replaced, mailbox);
         subsystems.started(
                 Subsystem.of("machines", List.of("transfers", "states"), STOP_WAIT, machines::close)
                         .troubledBy(machines::trouble));
@@ -439,9 +448,15 @@ final class NodeParts {
                             group.last().index(),
                             group.commitIndex(),
                             group.appliedIndex(),
-                            group.trouble() == null ? "" : group.trouble()));
+                            group.trouble() == null ? mismatch(group.group()) : group.trouble()));
         }
         return groups;
+    }
+
+    /// How the replicas of a group differ; empty if they are not known to.
+    private String mismatch(GroupId group) {
+        List<Mismatch> found = new CheckTable(port.view()).record(group).mismatches();
+        return found.isEmpty() ? "" : Mismatch.message(group, found);
     }
 
     private static List<NodeId> nodes(List<Member> members) {

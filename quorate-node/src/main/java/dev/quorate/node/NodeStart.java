@@ -5,7 +5,9 @@ import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.PlacementConfig;
+import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.Completions;
+import dev.quorate.lane.ReplacedStates;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.metadata.MetadataCodec;
@@ -107,14 +109,17 @@ final class NodeStart {
                                 new PlacementConfig(
                                         config.replaceAfter(), PlacementOptions.DEFAULT));
         Random random = new Random(new SecureRandom().nextLong());
-        return new NodeCore(
-                nodeConfig,
-                random,
-                Reactor.now(),
-                begun.replicas(),
-                begun.gone(),
-                begun.lost(),
-                directory.metadata().load());
+        NodeCore core =
+                new NodeCore(
+                        nodeConfig,
+                        random,
+                        Reactor.now(),
+                        begun.replicas(),
+                        begun.gone(),
+                        begun.lost(),
+                        directory.metadata().load());
+        core.compareStatesEvery(config.checkInterval());
+        return core;
     }
 
     /// Opens the snapshot store, and deletes snapshots that are no longer needed.
@@ -138,12 +143,16 @@ final class NodeStart {
             StateMachineFactory factory,
             SnapshotExchange snapshots,
             StateStore states,
+            ReplacedStates replaced,
             Completions completions) {
         factory.keepOnly(groups(begun));
         return ApplyLanes.start(
                 factory,
                 snapshots,
                 states,
+                new CheckResources(
+                        Math.ceilDiv(config.checkBytesPerSecond(), config.apply().lanes()),
+                        replaced),
                 config.apply().lanes(),
                 config.apply().flushEvery(),
                 completions);

@@ -9,6 +9,7 @@ import dev.quorate.node.coordination.ClusterUpgrade;
 import dev.quorate.node.coordination.Coordination;
 import dev.quorate.node.coordination.Leases;
 import dev.quorate.node.coordination.Observed;
+import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.node.coordination.Sequences;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.VShards;
@@ -235,6 +236,11 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// Moves of vShards between groups.
     public VShards vshards() {
         return new VShards(parts.groupZero(), parts.boot());
+    }
+
+    /// Comparison and repair of replicas.
+    public ReplicaChecks checks() {
+        return new ReplicaChecks(parts.groupZero(), parts.boot());
     }
 
     /// The state of all groups together, for backups.

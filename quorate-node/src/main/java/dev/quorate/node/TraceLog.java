@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.check.Mismatch;
 import dev.quorate.core.Trace;
 import dev.quorate.node.NodeStatus.Noted;
 import dev.quorate.types.NodeId;
@@ -27,7 +28,7 @@ final class TraceLog {
         String sentence = sentence(trace);
         switch (trace) {
             case Trace.ApplyStopped _, Trace.InvariantBroken _ -> LOG.error("Halted: {}", sentence);
-            case Trace.ReplicaQuarantined _ -> LOG.error("{}", sentence);
+            case Trace.ReplicaQuarantined _, Trace.ReplicasDiffer _ -> LOG.error("{}", sentence);
             case Trace.SnapshotFailed _, Trace.ClockOff _ -> LOG.warn("{}", sentence);
             case Trace.MessageRefused _ -> {
                 refused(sentence);
@@ -118,6 +119,8 @@ final class TraceLog {
                     "a snapshot of " + group + " failed, will retry: " + cause;
             case Trace.ApplyStopped(var group, String cause) ->
                     "apply of " + group + " has stopped on this node: " + cause;
+            case Trace.ReplicasDiffer(var group, var mismatches) ->
+                    Mismatch.message(group, mismatches);
             case Trace.Founded(int groups, int nodes) ->
                     "the cluster is founded: " + groups + " groups on " + nodes + " nodes";
             case Trace.NodeDismissed(var state) ->

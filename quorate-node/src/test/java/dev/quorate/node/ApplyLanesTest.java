@@ -22,6 +22,7 @@ import dev.quorate.core.NodeInput.Restored;
 import dev.quorate.core.NodeInput.SnapshotFailed;
 import dev.quorate.core.NodeInput.StateRoom;
 import dev.quorate.core.NodeInput.WentBack;
+import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.StateStore;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.raft.Configuration;
@@ -59,6 +60,7 @@ class ApplyLanesTest {
                     group -> new Recorder(),
                     snapshot,
                     StateStore.NONE,
+                    CheckResources.WITHOUT_FILES,
                     1,
                     Duration.ofHours(1),
                     posted::add);
@@ -131,6 +133,7 @@ class ApplyLanesTest {
                         },
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         2,
                         Duration.ofHours(1),
                         posted::add);
@@ -151,6 +154,7 @@ class ApplyLanesTest {
                         group -> new Recorder(),
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofMillis(20),
                         posted::add);
@@ -174,6 +178,7 @@ class ApplyLanesTest {
                         group -> new Registers(),
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);
@@ -211,6 +216,7 @@ class ApplyLanesTest {
                         group -> new Historian(),
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);
@@ -243,6 +249,7 @@ class ApplyLanesTest {
                         group -> new Registers(),
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);
@@ -314,6 +321,7 @@ class ApplyLanesTest {
                         group -> recorder,
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);
@@ -339,6 +347,7 @@ class ApplyLanesTest {
                         group -> opened.computeIfAbsent(group, _ -> new Registers()),
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);
@@ -365,6 +374,7 @@ class ApplyLanesTest {
                         group -> recorder,
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofMillis(20),
                         posted::add);
@@ -399,6 +409,7 @@ class ApplyLanesTest {
                         },
                         snapshot,
                         StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
                         posted::add);

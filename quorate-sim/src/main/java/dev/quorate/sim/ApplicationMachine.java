@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.StateScan;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.ByteArrayInputStream;
@@ -94,6 +95,16 @@ final class ApplicationMachine implements StoredMachine {
     @Override
     public List<Remembered> remembered() {
         return live.remembered();
+    }
+
+    @Override
+    public @Nullable StateScan scan() {
+        return live.scan();
+    }
+
+    @Override
+    public long digestOf(Bytes command, Bytes result) {
+        return live.digestOf(command, result);
     }
 
     @Override

@@ -37,11 +37,13 @@ final class Invariants {
     private long checks;
     private long snapshotsInstalled;
     final LeaseCheck leases;
+    final DivergenceCheck divergence;
 
     /// @param nodes all nodes; the caller adds them later
     Invariants(World world, List<SimNode> nodes) {
         this.world = world;
         leases = new LeaseCheck(world, nodes);
+        divergence = new DivergenceCheck(world, nodes);
     }
 
     /// Checks what a node recovered from its journal at a start.
@@ -204,6 +206,7 @@ final class Invariants {
                     NodeInput.Answered _,
                     NodeInput.QueryFailed _,
                     NodeInput.ShardCopied _,
+                    NodeInput.Inspected _,
                     NodeInput.LoadMeasured _,
                     NodeInput.SnapshotTaken _,
                     NodeInput.SnapshotFetched _,
@@ -253,6 +256,7 @@ final class Invariants {
     }
 
     void effect(NodeId node, NodeEffect effect) {
+        divergence.effect(node, effect);
         if (world.isRecovered) {
             if (effect instanceof NodeEffect.Traced(Trace trace)
                     && !(trace instanceof Trace.LeaderElected)) {
@@ -297,6 +301,8 @@ final class Invariants {
                     NodeEffect.Drop _,
                     NodeEffect.Query _,
                     NodeEffect.CopyShard _,
+                    NodeEffect.Inspect _,
+                    NodeEffect.Suspend _,
                     NodeEffect.TakeSnapshot _,
                     NodeEffect.ReleaseSnapshot _,
                     NodeEffect.FetchSnapshot _,
@@ -330,6 +336,10 @@ final class Invariants {
             case Trace.ApplyStopped(GroupId _, String cause)
                     when world.hasLostData(node)
                             && cause.startsWith("the state machine has lost data") -> {}
+            case Trace.ApplyStopped(GroupId group, String cause)
+                    when divergence.isChanged(group) && cause.startsWith("a repair replaces") -> {}
+            case Trace.ReplicasDiffer(GroupId group, var found) ->
+                    divergence.reported(group, found);
             case Trace.ApplyStopped(GroupId group, String cause) ->
                     throw world.unsafe(node + " stopped applying " + group + ": " + cause);
             case Trace.InvariantBroken(GroupId group, String _) when node(node).mayHalt(group) -> {}

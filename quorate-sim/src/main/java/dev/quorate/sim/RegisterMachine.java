@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.ShardedStateMachine.Copy;
+import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
@@ -101,6 +102,22 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
         List<Remembered> rows = new ArrayList<>();
         state.remembered().forEach((name, result) -> rows.add(new Remembered(name, result)));
         return rows;
+    }
+
+    @Override
+    public StateScan scan() {
+        return StateScan.of(state.rows().iterator());
+    }
+
+    /// Sets [RegisterState#STRAY] without a log entry.
+    void stray(long value) {
+        state.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
+        durable.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
+    }
+
+    /// The value of [RegisterState#STRAY].
+    long stray() {
+        return state.read(RegisterState.STRAY);
     }
 
     @Override

@@ -2,9 +2,13 @@ package dev.quorate.sim;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.StateScan;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,6 +16,10 @@ import java.util.TreeMap;
 /// first, and numbered lists of numbers, empty at first. Lists keep their history: a query can ask
 /// for a list as of an earlier log time.
 final class RegisterState {
+    /// A register that no client uses, in which a fault lets replicas differ. Not part of
+    /// [#hash()].
+    static final long STRAY = 1_000;
+
     private static final byte WRITE = 1;
     private static final byte COMPARE_AND_SET = 2;
     private static final byte APPEND = 3;
@@ -247,7 +255,22 @@ final class RegisterState {
             sum = sum * 31 + list.getKey();
             sum = sum * 31 + Arrays.hashCode(list.getValue());
         }
-        return sum * 31 + registers.hashCode();
+        return sum * 31
+                + registers.headMap(STRAY).hashCode()
+                + registers.tailMap(STRAY + 1).hashCode();
+    }
+
+    /// The registers and lists, for a comparison with other replicas.
+    List<StateScan.Row> rows() {
+        List<StateScan.Row> rows = new ArrayList<>();
+        registers.forEach((id, value) ->
+                rows.add(
+                        new StateScan.Row(new VShardId(id.intValue()), number(id), number(value))));
+        lists.forEach((id, values) ->
+                rows.add(
+                        new StateScan.Row(
+                                new VShardId(id.intValue()), wholeList(id), numbers(values))));
+        return rows;
     }
 
     Map<Bytes, Bytes> remembered() {

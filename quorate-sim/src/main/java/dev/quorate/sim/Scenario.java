@@ -177,6 +177,27 @@ public enum Scenario {
         Simulation play(Draw draw) {
             return upgrade(draw);
         }
+    },
+    /// A replica's state changes outside the log; it is found and repaired, with all kinds of
+    /// faults.
+    REPAIR {
+        @Override
+        Simulation play(Draw draw) {
+            Prng random = draw.random;
+            SimConfig drawn = SimConfig.drawn(random);
+            SimConfig config = drawn.resized(drawn.nodes(), 1 + random.nextInt(2));
+            Faults faults =
+                    random.pick(
+                            List.of(
+                                    Faults.NONE,
+                                    Faults.crashes(random),
+                                    Faults.installs(random),
+                                    Faults.storm(random)));
+            Shape shape = draw.shape(config, faults.withLossesMax(0), 16);
+            Simulation simulation =
+                    upgraded(simulation(draw, shape.config()).startAll(), shape.config().nodes());
+            return simulation.repairs.play(simulation, shape.faults(), shape.storm());
+        }
     };
 
     /// Source of a run's random choices, and its trace.

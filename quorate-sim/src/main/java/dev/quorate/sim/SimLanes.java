@@ -8,6 +8,7 @@ import dev.quorate.core.NodeEffect.ForMetadata;
 import dev.quorate.core.NodeEffect.ForStateMachine;
 import dev.quorate.core.NodeInput;
 import dev.quorate.core.ReplicaRecord;
+import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.lane.MetadataStore;
 import dev.quorate.lane.MetadataWorker;
@@ -30,6 +31,9 @@ import java.util.List;
 final class SimLanes {
     /// Why a fetched snapshot could not be restored.
     static final String DAMAGED = "the fetched snapshot is damaged";
+
+    /// So low that commands are applied while a state is scanned.
+    private static final long CHECK_BYTES_PER_SECOND = 100_000;
 
     private final SimNode node;
     private final SimStorage storage;
@@ -61,6 +65,7 @@ final class SimLanes {
                                     factory,
                                     snapshots,
                                     StateStore.NONE,
+                                    new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
                                     this::post,
                                     log,
                                     flushNanos,

@@ -4,6 +4,7 @@ import dev.quorate.api.GoneBack;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
 import dev.quorate.sim.SimLog.Injected;
 import dev.quorate.types.Bytes;
@@ -12,6 +13,7 @@ import dev.quorate.types.VShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The state machines of one node, with the faults of a storage engine: it may find the disk full,
 /// lose what was not flushed, or fail.
@@ -166,6 +168,16 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public List<Remembered> remembered() {
             return machine.remembered();
+        }
+
+        @Override
+        public @Nullable StateScan scan() {
+            return machine.scan();
+        }
+
+        @Override
+        public long digestOf(Bytes command, Bytes result) {
+            return machine.digestOf(command, result);
         }
 
         @Override

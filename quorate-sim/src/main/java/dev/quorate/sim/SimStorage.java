@@ -21,6 +21,7 @@ import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// snapshots, the founding ticket and a list of the hosted replicas.
 final class SimStorage {
     private static final int ENTRY_BYTES_MAX = 100 << 10;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
     /// Number of starts after which a node that has lost data silently is given up.
     static final int DELAYED_STARTS_MAX = 20;
@@ -54,6 +56,7 @@ final class SimStorage {
     final FaultyDisk disk;
     final TreeMap<GroupId, StoredMachine> machines = new TreeMap<>();
     final SimSnapshots snapshots = new SimSnapshots();
+    final SimReplacedStates replaced = new SimReplacedStates();
     boolean founded;
 
     /// The installed build, named by the newest cluster version that it supports.
@@ -214,6 +217,7 @@ final class SimStorage {
         NodeCore core =
                 new NodeCore(
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
+        core.compareStatesEvery(CHECK_INTERVAL);
         int spoken = build;
         core.commandVersions(command -> world.machines.versionOf(command, spoken));
         return core;
@@ -251,6 +255,7 @@ final class SimStorage {
     /// Keeps a random part of the data that was not durable when the process crashed.
     void crash(Prng random) {
         snapshots.crashed();
+        replaced.crashed();
         disk.disk().crash();
         machines.replaceAll((_, machine) -> machine.crashed(random));
     }

@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.check.CheckCodec;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
@@ -168,6 +169,8 @@ final class SimTrace {
             case NodeInput.ShardCopied copied ->
                     copied.vshard().value() * 313L + copied.piece().hashCode();
             case NodeInput.LoadMeasured(var load) -> load.hashCode();
+            case NodeInput.Inspected inspected ->
+                    CheckCodec.encode(inspected.response()).hashCode();
             case NodeInput.Wakeup() -> 79;
         };
     }
@@ -218,6 +221,9 @@ final class SimTrace {
             case NodeEffect.KeepMetadata(var now) -> hashOf(now, 269);
             case NodeEffect.OfferMetadata(var now) -> hashOf(now, 271);
             case NodeEffect.RestoreMetadata(var _, var meta) -> meta.index() * 277;
+            case NodeEffect.Inspect inspect ->
+                    inspect.group().value() * 331 + inspect.question().hashCode();
+            case NodeEffect.Suspend suspend -> suspend.group().value() * 337;
             case NodeEffect.DropMetadata() -> 281;
             case NodeEffect.CopyShard copy -> copy.vshard().value() * 317L + copy.number();
             case NodeEffect.Traced(var trace) -> trace.toString().hashCode();

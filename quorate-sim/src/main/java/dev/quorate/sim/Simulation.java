@@ -33,6 +33,7 @@ public final class Simulation {
     private final MembershipOperator membership;
     private final UpgradeOperator upgrades;
     final ShardOperator shards;
+    final RepairOperator repairs;
     final SimTicket ticket;
     private int undecided;
 
@@ -67,6 +68,7 @@ public final class Simulation {
         membership = new MembershipOperator(world, nodes, operator);
         upgrades = new UpgradeOperator(world, nodes, operator);
         shards = new ShardOperator(world, nodes, operator);
+        repairs = new RepairOperator(world, nodes, operator, invariants.divergence);
     }
 
     private SimNode add() {

@@ -215,6 +215,25 @@ public final class AdminClient implements AutoCloseable {
         return answer(request(endpoint, path).GET().build(), endpoint);
     }
 
+    /// Reads the results of the comparisons of replicas.
+    ///
+    /// @throws IOException as [#status]
+    public ChecksDocument checks(AdminEndpoint endpoint) throws IOException {
+        return read(endpoint, ChecksService.PATH, ChecksDocument.class);
+    }
+
+    /// Starts a comparison or a repair of replicas.
+    ///
+    /// @param verb `start` or `repair`
+    /// @throws IOException as [#status]
+    public ChecksDocument check(AdminEndpoint endpoint, String verb, Map<String, Object> fields)
+            throws IOException {
+        return ask(
+                post(endpoint, ChecksService.PATH + "/" + verb, fields),
+                endpoint,
+                ChecksDocument.class);
+    }
+
     /// Reads the state of a rolling upgrade.
     ///
     /// @throws IOException as [#status]

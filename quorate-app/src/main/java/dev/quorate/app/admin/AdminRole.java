@@ -11,9 +11,10 @@ public enum AdminRole {
     /// Reads everything but users' data.
     VIEWER,
     /// Also reads the slow log, which has keys and values, and the node's log, transfers
-    /// leadership, moves vShards, changes groups, lets nodes leave and stay, and takes backups.
+    /// leadership, moves vShards, changes groups, lets nodes leave and stay, starts checks, and
+    /// takes backups.
     OPERATOR,
-    /// Everything: also certificates, join tokens, users, removal of nodes, and restore.
+    /// Everything: also certificates, join tokens, users, removal of nodes, repair and restore.
     ADMIN;
 
     /// What only operators may read.
@@ -24,6 +25,7 @@ public enum AdminRole {
             Pattern.compile(
                     "/v1/groups/[^/]+/(split|merge|take|cancel|transfer)"
                             + "|/v1/nodes/[^/]+/(leave|stay|label|drain|undrain)"
+                            + "|/v1/checks/start"
                             + "|/v1/placement/(plan|automatic|constraints)"
                             + "|/v1/backups/(take|archive|stop)");
 

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param backups usually a [BackupsService]
 /// @param users usually a [UsersService]
 /// @param upgrade usually an [UpgradeService]
+/// @param checks usually a [ChecksService]
 public record AdminRoutes(
         Views views,
         OperatorActions actions,
@@ -35,7 +36,8 @@ public record AdminRoutes(
         HttpService placement,
         HttpService backups,
         HttpService users,
-        HttpService upgrade)
+        HttpService upgrade,
+        HttpService checks)
         implements HttpService {
     /// Header that a transfer must carry, with any value.
     public static final String ACTION_HEADER = "X-Quorate-Wish";
@@ -94,6 +96,7 @@ public record AdminRoutes(
                 .register(BackupsService.PATH, backups)
                 .register(UsersService.PATH, users)
                 .register(UpgradeService.PATH, upgrade)
+                .register(ChecksService.PATH, checks)
                 .register(new ConsoleFiles())
                 .get(
                         VSHARDS,

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ready whether the node should receive requests
 /// @param groups the replicas that the node hosts
 /// @param subsystems subsystems of the node, in the order of their start
+/// @param mismatches a message for each group of the cluster whose replicas differ
 public record ClusterInfo(
         String clusterId,
         long nodeId,
@@ -23,11 +24,13 @@ public record ClusterInfo(
         boolean ready,
         List<NodeReport.Node> nodes,
         List<Replica> groups,
-        List<Subsystem> subsystems) {
+        List<Subsystem> subsystems,
+        List<String> mismatches) {
     /// One replica of this node.
     ///
     /// @param role `leader`, `follower`, `candidate` or `pre-candidate`
-    /// @param trouble why it makes no progress; empty if it does
+    /// @param trouble why it makes no progress, or how it differs from other replicas; otherwise
+    ///   empty
     public record Replica(
             long group,
             String role,
@@ -49,5 +52,7 @@ public record ClusterInfo(
         nodes = List.copyOf(nodes);
         groups = List.copyOf(groups);
         subsystems = List.copyOf(subsystems);
+        // missing in the documents of older nodes
+        mismatches = mismatches == null ? List.of() : List.copyOf(mismatches);
     }
 }

@@ -6,6 +6,7 @@ import static dev.quorate.app.metrics.Metric.gauge;
 import dev.quorate.app.metrics.Metric.Kind;
 import dev.quorate.app.metrics.Metric.Sample;
 import dev.quorate.app.tracing.SpanCounts;
+import dev.quorate.check.Mismatch;
 import dev.quorate.kv.server.KvCounters;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
@@ -14,8 +15,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The register of all metrics, in the order of the page `docs/operations/metrics.md`.
@@ -95,10 +98,7 @@ final class Metrics {
                             "quorate_replicas_troubled",
                             "Replicas on this node that make no progress. /v1/cluster-info has the"
                                     + " causes.",
-                            from ->
-                                    count(
-                                            from.status().groups(),
-                                            group -> group.trouble().isEmpty() ? 0 : 1)),
+                            Metrics::troubled),
                     gauge(
                             "quorate_groups_leaderless",
                             "Groups of the cluster for which this node knows no leader.",
@@ -309,11 +309,31 @@ final class Metrics {
 
     /// All metrics.
     static final List<Metric> ALL =
-            Stream.of(NODE, GROUPS, REQUESTS, DISK, LINKS, REDIS, ProcessMetrics.ALL)
+            Stream.of(
+                            NODE,
+                            GROUPS,
+                            CheckMetrics.ALL,
+                            REQUESTS,
+                            DISK,
+                            LINKS,
+                            REDIS,
+                            ProcessMetrics.ALL)
                     .flatMap(List::stream)
                     .toList();
 
     private Metrics() {}
+
+    /// A replica that only differs from others makes progress.
+    private static double troubled(NodeFigures from) {
+        Set<String> mismatches =
+                from.checks().stream()
+                        .filter(one -> !one.record().mismatches().isEmpty())
+                        .map(one -> Mismatch.message(one.group(), one.record().mismatches()))
+                        .collect(Collectors.toSet());
+        return count(
+                from.status().groups(),
+                group -> group.trouble().isEmpty() || mismatches.contains(group.trouble()) ? 0 : 1);
+    }
 
     private static Stream<Sample> certificateEnd(NodeFigures from) {
         Instant end = from.certificateEnd();

@@ -6,6 +6,7 @@ import dev.quorate.kv.server.KvCounters;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeDurations;
 import dev.quorate.node.NodeStatus;
+import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.transport.LinkStats;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +28,7 @@ public record NodeFigures(
         NodeDurations durations,
         DiskUsage disk,
         ArchiveProgress archive,
+        List<ReplicaChecks.GroupReport> checks,
         @Nullable KvCounters redis,
         @Nullable SpanCounts spans,
         @Nullable Instant certificateEnd) {

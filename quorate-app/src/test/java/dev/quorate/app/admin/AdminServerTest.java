@@ -181,6 +181,7 @@ class AdminServerTest {
                         _ -> {},
                         _ -> {},
                         new UsersService(users),
+                        _ -> {},
                         _ -> {});
         return AdminServer.start(bind, secure, routes, access);
     }
@@ -363,7 +364,8 @@ class AdminServerTest {
         @Override
         public ClusterInfo clusterInfo() {
             return new ClusterInfo(
-                    "c", 1, 1, 1, "ready", "", true, true, List.of(), List.of(), List.of());
+                    "c", 1, 1, 1, "ready", "", true, true, List.of(), List.of(), List.of(),
+                    List.of());
         }
 
         @Override

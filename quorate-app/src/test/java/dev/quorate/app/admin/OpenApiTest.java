@@ -34,7 +34,8 @@ class OpenApiTest {
                         new PlacementService(null, null),
                         new BackupsService(null),
                         new UsersService(users),
-                        new UpgradeService(1, "", null))
+                        new UpgradeService(1, "", null),
+                        new ChecksService(null))
                 .routing(recorder("", routes));
         routes.removeAll(PAGES);
 

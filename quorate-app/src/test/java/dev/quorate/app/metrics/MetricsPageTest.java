@@ -67,7 +67,7 @@ class MetricsPageTest {
     void alertsOfThePageAreInTheFileOfAlerts() throws IOException {
         String alerts = Files.readString(Path.of("..", "deploy", "prometheus-alerts.yaml"));
         assertThat(Pattern.compile("\\| `(.+ [<>=]+ .+)` \\|").matcher(INTRODUCTION).results())
-                .hasSize(7)
+                .hasSize(8)
                 .allSatisfy(found -> assertThat(alerts).contains(found.group(1)));
     }
 
@@ -111,6 +111,7 @@ class MetricsPageTest {
             | a node that should get no requests | `quorate_ready == 0` |
             | a problem of a node that still serves | `quorate_degraded == 1` |
             | groups without a leader | `max by (job) (quorate_groups_leaderless) > 0` |
+            | [replicas that differ](check.md) | `max by (job, group, replicas) (quorate_replica_mismatch) > 0` |
             | little disk space | `quorate_disk_free_bytes < 10e9` |
             | a certificate that is not renewed | `quorate_certificate_expiration_timestamp_seconds - time() < 3 * 86400` |
             | slow writes (99th percentile) | `histogram_quantile(0.99, sum by (le) (rate(quorate_request_duration_seconds_bucket{type="write"}[5m]))) > 0.1` |

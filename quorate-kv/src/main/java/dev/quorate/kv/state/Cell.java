@@ -151,7 +151,7 @@ record Cell(byte kind, Bytes value, long expiryMicros) {
         return new Cell(row.at(0), Bytes.read(in, in.remaining()), expiryMicros);
     }
 
-    private static boolean isKnown(Bytes row) {
+    static boolean isKnown(Bytes row) {
         int valueBytes = row.length() - HEADER_BYTES;
         return valueBytes >= 0
                 && switch (row.at(0)) {

@@ -2,6 +2,7 @@ package dev.quorate.kv.state;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.kv.command.DataCall;
@@ -288,6 +289,20 @@ public final class KvStateMachine implements ShardedStateMachine {
             return frozen;
         } catch (GoneBack back) {
             frozen.close();
+            throw back;
+        }
+    }
+
+    @Override
+    public StateScan scan() {
+        Rows rows = generations.current();
+        Engine.View view = engine.view();
+        KvScan scan = new KvScan(engineReference.another(), view, rows, keys.status());
+        try {
+            engine.requireKept(keys.lastWrite());
+            return scan;
+        } catch (GoneBack back) {
+            scan.close();
             throw back;
         }
     }

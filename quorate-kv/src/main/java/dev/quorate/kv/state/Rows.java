@@ -265,6 +265,13 @@ final class Rows {
         return Bytes.wrap(start);
     }
 
+    /// The place among these marks that corresponds to a place among the elements.
+    static Bytes remainsAt(Bytes fieldRow) {
+        byte[] mark = fieldRow.toByteArray();
+        mark[GENERATION_BYTES] = REMAINS;
+        return Bytes.wrap(mark);
+    }
+
     /// End of these elements.
     Bytes remainsStop(Bytes remainsRow) {
         byte[] stop = remainsStart(remainsRow).toByteArray();

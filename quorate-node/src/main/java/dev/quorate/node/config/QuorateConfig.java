@@ -431,4 +431,23 @@ public record QuorateConfig(
                 settings.duration(SettingKey.LIMITS_LEADER_WAIT).toNanos(),
                 settings.count(SettingKey.LIMITS_REMEMBERED));
     }
+
+    /// Interval at which the states of replicas are compared; zero for only on request.
+    public Duration checkInterval() {
+        String text = textOf(SettingKey.CHECK_INTERVAL);
+        return text.equals("off") ? Duration.ZERO : SettingType.duration(text);
+    }
+
+    /// Rate at which the node reads its state for these comparisons.
+    public long checkBytesPerSecond() {
+        return SettingType.bytes(textOf(SettingKey.CHECK_RATE));
+    }
+
+    private String textOf(SettingKey key) {
+        return explained.stream()
+                .filter(one -> one.setting() == key)
+                .map(Settings.Effective::value)
+                .findFirst()
+                .orElse(key.defaultText());
+    }
 }

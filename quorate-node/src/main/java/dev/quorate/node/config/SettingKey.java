@@ -87,6 +87,17 @@ public enum SettingKey {
             SettingType.DURATION,
             "10s",
             "interval at which applied commands are made durable"),
+    CHECK_INTERVAL(
+            "check.interval",
+            SettingType.INTERVAL,
+            "24h",
+            "interval at which the states of each group's replicas are compared; off for only on"
+                    + " request"),
+    CHECK_RATE(
+            "check.rate",
+            SettingType.SIZE,
+            "8MiB",
+            "maximum rate at which this node reads its state for comparisons, in bytes per second"),
     LIMITS_REQUESTS(
             "limits.requests",
             SettingType.COUNT,

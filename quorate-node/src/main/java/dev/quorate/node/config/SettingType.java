@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 /// Syntax and meaning of a setting's text.
 enum SettingType {
     DURATION("a positive duration such as 400ms, 10s or 2m"),
+    INTERVAL("a positive duration such as 30m or 24h, or off"),
     SIZE("a positive size such as 512, 64KiB, 64MiB or 4GiB"),
     COUNT("a whole number above 0"),
     ADDRESS("host:port such as 127.0.0.1:7101 or [::1]:7101, or nothing"),
@@ -50,6 +51,7 @@ enum SettingType {
     boolean accepts(String text) {
         return switch (this) {
             case DURATION -> isDuration(text);
+            case INTERVAL -> text.equals("off") || isDuration(text);
             case SIZE -> amount(text, SettingType::sizeUnit) > 0;
             case COUNT -> isCount(text);
             case ADDRESS -> text.isEmpty() || isAddress(text);
@@ -73,7 +75,7 @@ enum SettingType {
     String normalized(String text) {
         String value = text.strip();
         return switch (this) {
-            case ENGINE, TRANSPORT, ADMISSION, CONSISTENCY, FRESHNESS ->
+            case INTERVAL, ENGINE, TRANSPORT, ADMISSION, CONSISTENCY, FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
             case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
         };

@@ -139,6 +139,16 @@ public final class NodeDirectory {
         return root.resolve("states");
     }
 
+    /// Copies of states that were replaced while replicas differed.
+    public Path replaced() {
+        return root.resolve("replaced");
+    }
+
+    /// One of these copies.
+    public Path replaced(GroupId group, long number) {
+        return replaced().resolve(group + "-" + number + ".state");
+    }
+
     /// Directory for state machines with files.
     public Path data() {
         return root.resolve("data");

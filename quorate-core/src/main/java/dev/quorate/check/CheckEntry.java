@@ -1,0 +1,83 @@
+package dev.quorate.check;
+
+import dev.quorate.raft.Entry;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Member;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.ReplicaId;
+import org.jspecify.annotations.Nullable;
+
+/// The payload of a session entry that marks a position in a group's log. It changes no state.
+public sealed interface CheckEntry {
+    /// The cluster version from which on replicas are compared and these entries may be in a log.
+    int VERSION = ClusterVersion.V4;
+
+    /// First byte of the payload.
+    int FORMAT = 3;
+
+    /// Each replica opens a view of its state here, for a digest.
+    record Compare() implements CheckEntry {}
+
+    /// Only the source applies this entry. Every other replica stops before it, and continues from
+    /// a snapshot: so all later states derive from the source's.
+    ///
+    /// @param repair see [Repair#id()]
+    record Replace(long repair, Member source) implements CheckEntry {
+        /// Whether a replica continues with its own state. The source of a later repair does too:
+        /// that is the way out if this source was lost before any replica had copied it.
+        ///
+        /// @param latest the group's repair in a view of group 0 of any age; null for none
+        public boolean spares(ReplicaId replica, @Nullable Repair latest) {
+            return replica.equals(source.replica())
+                    || (latest != null
+                            && latest.id() > repair
+                            && latest.source().replica().equals(replica)
+                            && latest.phase() != Repair.Phase.FAILED);
+        }
+    }
+
+    /// Whether the payload of a session entry is one of these.
+    static boolean isOne(Bytes payload) {
+        return !payload.isEmpty() && payload.at(0) == FORMAT;
+    }
+
+    /// The content of a log entry; null if it is of another kind.
+    static @Nullable CheckEntry in(Entry entry) {
+        return entry.kind() == Entry.Kind.SESSION_COMMAND && isOne(entry.payload())
+                ? decode(entry.payload())
+                : null;
+    }
+
+    /// The payload.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter().u8(FORMAT);
+        return switch (this) {
+            case Compare() -> out.u8(0).finish();
+            case Replace(long repair, Member source) ->
+                    out.u8(1)
+                            .i64(repair)
+                            .i64(source.node().value())
+                            .i64(source.replica().value())
+                            .finish();
+        };
+    }
+
+    /// Decodes a payload for which [#isOne] is true.
+    ///
+    /// @throws IllegalArgumentException if it is malformed
+    static CheckEntry decode(Bytes payload) {
+        BytesReader in = new BytesReader(payload);
+        in.u8();
+        CheckEntry entry =
+                in.below(2) == 0
+                        ? new Compare()
+                        : new Replace(
+                                in.i64(),
+                                new Member(new NodeId(in.i64()), new ReplicaId(in.i64())));
+        in.end();
+        return entry;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.quorate.check;
+
+import dev.quorate.types.VShardId;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Digests by aspect and vShard. Each is a sum of hashes, so their order does not matter.
+public record Digests(SortedMap<Subject, Long> sums) {
+    /// In place of a vShard, for what belongs to the group as a whole.
+    public static final int NO_VSHARD = -1;
+
+    public Digests {
+        sums = Collections.unmodifiableSortedMap(new TreeMap<>(sums));
+    }
+
+    /// What one digest covers.
+    ///
+    /// @param vshard its number, or [#NO_VSHARD]
+    public record Subject(Aspect aspect, int vshard) implements Comparable<Subject> {
+        @Override
+        public int compareTo(Subject other) {
+            return aspect == other.aspect
+                    ? Integer.compare(vshard, other.vshard)
+                    : aspect.compareTo(other.aspect);
+        }
+    }
+
+    /// Collects hashes.
+    public static final class Sum {
+        private final SortedMap<Subject, Long> sums = new TreeMap<>();
+
+        /// Creates an empty sum.
+        public Sum() {}
+
+        /// Adds a hash; under [#NO_VSHARD] if the number is not that of a vShard.
+        public void add(Aspect aspect, int vshard, long hash) {
+            boolean exists = vshard >= 0 && vshard < VShardId.COUNT;
+            sums.merge(new Subject(aspect, exists ? vshard : NO_VSHARD), hash, Long::sum);
+        }
+
+        /// The digests so far.
+        public Digests digests() {
+            return new Digests(sums);
+        }
+    }
+}

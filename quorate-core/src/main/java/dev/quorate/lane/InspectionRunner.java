@@ -1,0 +1,118 @@
+package dev.quorate.lane;
+
+import dev.quorate.check.CheckMessage.AskCopy;
+import dev.quorate.check.CheckMessage.AskResults;
+import dev.quorate.check.CheckMessage.AskState;
+import dev.quorate.check.CheckMessage.Finding;
+import dev.quorate.check.CheckMessage.Response;
+import dev.quorate.check.CheckMessage.Spans;
+import dev.quorate.check.CheckMessage.Stage;
+import dev.quorate.core.NodeEffect;
+import dev.quorate.core.NodeInput;
+import dev.quorate.types.Moment;
+import dev.quorate.types.NodeId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Replies to the questions of checks for the machines of one lane, and computes the digests of
+/// their states between commands, one at a time and at a limited rate.
+///
+/// A digest is computed only while a leader asks for it, so an abandoned check and a replayed entry
+/// cost no scan and release their views.
+final class InspectionRunner {
+    /// A view is closed if no leader has asked for its digest for so long.
+    static final long UNASKED_NANOS = 10_000_000_000L;
+
+    /// Commands wait for at most one step.
+    private static final int STEP_BYTES = 32 << 10;
+
+    private static final int STEPS_PER_SECOND_MIN = 100;
+
+    private record Interest(boolean isAsked, long untilNanos) {}
+
+    private final CheckResources resources;
+    private final Completions completions;
+    private final Map<StateDigest, Interest> running = new LinkedHashMap<>();
+    private long nowNanos;
+    private long steppedNanos;
+    private long pauseNanos;
+
+    InspectionRunner(CheckResources resources, Completions completions) {
+        this.resources = resources;
+        this.completions = completions;
+    }
+
+    /// Sets the time of the following calls.
+    void at(Moment now) {
+        nowNanos = now.nanos();
+    }
+
+    void opened(StateDigest digest) {
+        running.put(digest, new Interest(/* isAsked= */ false, nowNanos + UNASKED_NANOS));
+    }
+
+    /// @param machine null if the group's machine is not open
+    void inspect(NodeEffect.Inspect request, @Nullable OpenMachine machine) {
+        Finding finding = machine == null ? Stage.BEHIND : find(request, machine);
+        NodeId asker = request.asker();
+        if (asker != null) {
+            completions.post(
+                    new NodeInput.Inspected(
+                            request.group(), asker, new Response(request.question(), finding)));
+        }
+    }
+
+    private Finding find(NodeEffect.Inspect request, OpenMachine open) {
+        return switch (request.question()) {
+            case AskResults(long afterIndex) ->
+                    new Spans(open.applied().index(), open.digests().resultsAfter(afterIndex));
+            case AskState(long index) -> {
+                StateDigest digest = open.digests().stateAt(index);
+                if (digest == null) {
+                    yield open.applied().index() < index ? Stage.BEHIND : Stage.MISSED;
+                }
+                running.put(digest, new Interest(/* isAsked= */ true, nowNanos + UNASKED_NANOS));
+                yield digest.finding();
+            }
+            case AskCopy(long number) -> {
+                try {
+                    yield resources
+                            .replaced()
+                            .keep(request.group(), number, open.machine()::checkpoint);
+                } catch (RuntimeException failure) {
+                    yield StateDigest.unable(failure);
+                }
+            }
+        };
+    }
+
+    /// Does the next step if it is due.
+    ///
+    /// @return nanoseconds until the next call is due; [Long#MAX_VALUE] for never
+    long advance() {
+        if (running.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        if (pauseNanos > 0 && nowNanos - steppedNanos < pauseNanos) {
+            return Math.min(UNASKED_NANOS, pauseNanos - (nowNanos - steppedNanos));
+        }
+        running.forEach((digest, interest) -> {
+            if (nowNanos - interest.untilNanos() >= 0) {
+                digest.cancel();
+            }
+        });
+        running.keySet().removeIf(digest -> !digest.isRunning());
+        for (Map.Entry<StateDigest, Interest> next : running.entrySet()) {
+            if (next.getValue().isAsked()) {
+                long rate = resources.bytesPerSecond();
+                long bytes =
+                        next.getKey().step(Math.clamp(rate / STEPS_PER_SECOND_MIN, 1, STEP_BYTES));
+                steppedNanos = nowNanos;
+                pauseNanos = Math.max(1, (long) (bytes * 1e9 / (double) rate));
+                return pauseNanos;
+            }
+        }
+        return UNASKED_NANOS;
+    }
+}

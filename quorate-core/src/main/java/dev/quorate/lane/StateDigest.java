@@ -1,0 +1,116 @@
+package dev.quorate.lane;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateScan;
+import dev.quorate.check.Aspect;
+import dev.quorate.check.CheckMessage.Finding;
+import dev.quorate.check.CheckMessage.Scanned;
+import dev.quorate.check.CheckMessage.Stage;
+import dev.quorate.check.CheckMessage.Unable;
+import dev.quorate.check.Digests;
+import dev.quorate.session.SessionKey;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.VShardId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The digest of one replica's state at one log index, computed in small steps from a view.
+final class StateDigest {
+    private static final int REASON_LENGTH_MAX = 200;
+
+    private final long index;
+    private final Digests.Sum sum = new Digests.Sum();
+    private @Nullable StateScan scan;
+    private Finding finding = Stage.WORKING;
+
+    /// Opens a view of the machine, which has applied exactly the entries up to `index`.
+    StateDigest(StateMachine machine, long index, long stampMicros) {
+        this.index = index;
+        try {
+            machine.remembered().forEach(row -> addRemembered(row, stampMicros));
+            scan = machine.scan();
+            if (scan == null) {
+                finding = new Scanned(sum.digests(), /* hasData= */ false);
+            }
+        } catch (RuntimeException failure) {
+            finding = unable(failure);
+        }
+    }
+
+    private void addRemembered(StateMachine.Remembered row, long stampMicros) {
+        long hash = Hash64.of(row.name());
+        if (ShardRow.isOne(row.name())) {
+            ShardRow shard = ShardRow.of(row.name());
+            boolean isUnclean = shard.state() == ShardRow.State.AWAY && !row.result().isEmpty();
+            sum.add(Aspect.OWNERSHIP, shard.vshard().value(), Hash64.of(hash, isUnclean ? 1 : 0));
+        } else {
+            SessionKey key = SessionKey.decode(row.name());
+            // an expired row is deleted with some later command, and has no effect until then
+            if (key.notAfterMicros() >= stampMicros) {
+                sum.add(Aspect.SESSIONS, key.vShard(), hash);
+            }
+        }
+    }
+
+    long index() {
+        return index;
+    }
+
+    Finding finding() {
+        return finding;
+    }
+
+    /// Whether the view is open.
+    boolean isRunning() {
+        return scan != null;
+    }
+
+    /// Reads the next rows.
+    ///
+    /// @return how many bytes it has read
+    long step(int bytesMax) {
+        try {
+            StateScan.Page page = Objects.requireNonNull(scan).next(bytesMax);
+            for (StateScan.Row row : page.rows()) {
+                VShardId vshard = row.vshard();
+                sum.add(
+                        Aspect.DATA,
+                        vshard == null ? Digests.NO_VSHARD : vshard.value(),
+                        Hash64.of(Hash64.of(row.key()), row.value()));
+            }
+            if (page.isLast()) {
+                end(new Scanned(sum.digests(), /* hasData= */ true));
+            }
+            return page.readBytes();
+        } catch (RuntimeException failure) {
+            end(unable(failure));
+            return bytesMax;
+        }
+    }
+
+    /// Releases the view, if it is open.
+    void cancel() {
+        end(Stage.MISSED);
+    }
+
+    private void end(Finding last) {
+        StateScan open = scan;
+        if (open != null) {
+            scan = null;
+            finding = last;
+            try {
+                open.close();
+            } catch (RuntimeException failure) {
+                finding = unable(failure);
+            }
+        }
+    }
+
+    static Unable unable(RuntimeException failure) {
+        String cause = failure.toString();
+        return new Unable(
+                "its state cannot be read: "
+                        + cause.substring(0, Math.min(cause.length(), REASON_LENGTH_MAX)));
+    }
+}

@@ -103,6 +103,28 @@ public interface StateMachine extends AutoCloseable {
     /// @throws StorageFull if the disk is full: the same commands are passed again later
     List<Bytes> apply(List<Command> commands);
 
+    /// Applies the first commands, at least one, like [#apply]. The node calls this method, and
+    /// passes the rest in the next call: small commands may have large results, which must fit in
+    /// memory.
+    ///
+    /// The default applies up to 256 commands. A machine whose results may exceed about 64 KiB
+    /// should override it, and stop once they have `resultBytesMax` together.
+    ///
+    /// @return the results of the applied commands
+    default List<Bytes> applyFirst(List<Command> commands, long resultBytesMax) {
+        List<Command> first = commands.subList(0, Math.min(commands.size(), 256));
+        @Nullable List<Bytes> results = apply(first);
+        if (results == null) {
+            throw new IllegalStateException("the state machine returned null from apply");
+        }
+        if (results.size() != first.size()) {
+            throw new IllegalStateException(
+                    "the state machine answered %d commands with %d results"
+                            .formatted(first.size(), results.size()));
+        }
+        return results;
+    }
+
     /// Answers a read from the applied state without changing it.
     Bytes query(Bytes query, QueryContext context);
 

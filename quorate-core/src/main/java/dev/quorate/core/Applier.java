@@ -51,13 +51,15 @@ interface Applier {
                                 group.record().self(),
                                 new CheckTable(metadata.view()).repair(group.id()))) {
                     if (i > 0) {
-                        turn.emit(new NodeEffect.Apply(group.id(), entries.subList(0, i)));
+                        turn.emit(
+                                new NodeEffect.Apply(
+                                        group.id(), entries.subList(0, i), group.firstAwaited()));
                     }
                     group.suspend(replace);
                     return;
                 }
             }
-            turn.emit(new NodeEffect.Apply(group.id(), entries));
+            turn.emit(new NodeEffect.Apply(group.id(), entries, group.firstAwaited()));
         }
 
         @Override

@@ -247,6 +247,11 @@ final class GroupReplica {
         }
     }
 
+    /// See [GroupWrites#firstIndex].
+    long firstAwaited() {
+        return writes.firstIndex();
+    }
+
     /// Handles the result of applied entries up to `index`.
     void applied(long index, Results results, long nextTickMicros, int nowRemembered) {
         tickAtMicros = nextTickMicros;

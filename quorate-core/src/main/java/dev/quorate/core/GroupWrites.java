@@ -36,6 +36,15 @@ final class GroupWrites {
         }
     }
 
+    /// The lowest index of these writes; [Long#MAX_VALUE] if there are none.
+    long firstIndex() {
+        long first = proposed.isEmpty() ? Long.MAX_VALUE : proposed.getFirst().position().index();
+        for (Request request : uncertain) {
+            first = Math.min(first, request.position().index());
+        }
+        return first;
+    }
+
     /// The entry at this position was applied.
     void applied(LogPosition at, Listener settled) {
         while (!proposed.isEmpty() && proposed.getFirst().position().index() <= at.index()) {

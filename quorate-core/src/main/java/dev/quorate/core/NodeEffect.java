@@ -75,7 +75,15 @@ public sealed interface NodeEffect {
 
     /// Applies committed entries. Completed by [NodeInput.Applied]; an [NodeInput.ApplyFailed]
     /// completes all outstanding batches of the group.
-    record Apply(GroupId group, List<Entry> entries) implements ForStateMachine {}
+    ///
+    /// @param firstAwaited no request of this node waits for the result of an entry before this
+    ///   index
+    record Apply(GroupId group, List<Entry> entries, long firstAwaited) implements ForStateMachine {
+        /// Entries whose results are all needed.
+        public Apply(GroupId group, List<Entry> entries) {
+            this(group, entries, 0);
+        }
+    }
 
     /// Queries the state machine. Completed by [NodeInput.Answered] or [NodeInput.QueryFailed];
     /// after the deadline it needs no completion.

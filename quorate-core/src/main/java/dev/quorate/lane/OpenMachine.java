@@ -136,12 +136,14 @@ final class OpenMachine {
     /// @throws RuntimeException if the machine fails or violates its contract
     void apply(List<Apply> batches, Completions completions) {
         List<Entry> entries = new ArrayList<>();
+        long firstAwaited = Long.MAX_VALUE;
         for (Apply batch : batches) {
             entries.addAll(batch.entries());
+            firstAwaited = Math.min(firstAwaited, batch.firstAwaited());
         }
         digests.expect(entries);
         unfinished = List.copyOf(batches);
-        complete(sessions.apply(entries), completions);
+        complete(sessions.apply(entries, firstAwaited), completions);
     }
 
     /// Whether the last batches are not applied because the disk was full.

@@ -49,6 +49,12 @@ final class ServiceMachine implements ShardedStateMachine {
 
     @Override
     public List<Bytes> apply(List<Command> commands) {
+        return applyFirst(commands, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<Bytes> applyFirst(List<Command> commands, long resultBytesMax) {
+        long bytes = 0;
         List<Bytes> results = new ArrayList<>(commands.size());
         for (Command command : commands) {
             command.forget().forEach(remembered::remove);
@@ -65,6 +71,10 @@ final class ServiceMachine implements ShardedStateMachine {
                 remembered.put(name, result);
             }
             results.add(result);
+            bytes += result.length();
+            if (bytes >= resultBytesMax) {
+                break;
+            }
         }
         return results;
     }

@@ -37,6 +37,11 @@ public final class SessionedMachine {
         void applied(Entry entry, @Nullable EntryResult result);
     }
 
+    /// Size of the results after which a call of the machine ends.
+    private static final long RESULT_BYTES_MAX = 4 << 20;
+
+    private static final EntryResult DROPPED = new EntryResult.Value(Bytes.EMPTY);
+
     private final StateMachine machine;
     private Observer observer = (_, _) -> {};
     private SessionTable sessions;
@@ -48,6 +53,7 @@ public final class SessionedMachine {
     private List<Entry> entries = List.of();
     private int taken;
     private int observed;
+    private long awaitedFrom;
     private List<EntryResult> results = new ArrayList<>();
     private @Nullable Batch unfinished;
 
@@ -105,6 +111,13 @@ public final class SessionedMachine {
     /// @throws dev.quorate.api.StorageFull if there is no room for them: continue with [#again]
     /// @throws RuntimeException if the machine has failed
     public List<EntryResult> apply(List<Entry> next) {
+        return apply(next, 0);
+    }
+
+    /// Like [#apply(List)], but entries before `firstAwaited` get empty results: no client waits
+    /// for them.
+    public List<EntryResult> apply(List<Entry> next, long firstAwaited) {
+        awaitedFrom = firstAwaited;
         entries = next;
         taken = 0;
         observed = 0;
@@ -117,25 +130,30 @@ public final class SessionedMachine {
         while (unfinished != null || taken < entries.size()) {
             Batch batch = unfinished == null ? nextBatch() : unfinished;
             unfinished = batch;
-            results.addAll(observed(batch.run()));
-            unfinished = null;
+            collect(batch.run());
+            unfinished = batch.isApplied() ? null : batch;
         }
         return results;
     }
 
-    /// Shows the results of the last batch to the observer, and returns them.
-    private List<EntryResult> observed(List<EntryResult> produced) {
+    /// Shows the results of the last call to the observer, and keeps those that are awaited.
+    private void collect(List<EntryResult> produced) {
         for (int next = 0; observed < taken; observed++) {
             Entry entry = entries.get(observed);
             boolean hasResult =
                     entry.kind() == Entry.Kind.COMMAND
                             || entry.kind() == Entry.Kind.SESSION_COMMAND;
+            if (hasResult && next == produced.size()) {
+                return;
+            }
             EntryResult result = hasResult ? produced.get(next++) : null;
             if (entry.index() > appliedIndex) {
                 observer.applied(entry, result);
             }
+            if (result != null) {
+                results.add(entry.index() < awaitedFrom ? DROPPED : result);
+            }
         }
-        return produced;
     }
 
     /// Collects the next entries for one call of the machine. A change of a vShard is a batch of
@@ -317,7 +335,7 @@ public final class SessionedMachine {
                 : List.of();
     }
 
-    /// One call of the machine: its commands, and the source of each entry's result.
+    /// Commands for the machine, and the source of each entry's result.
     private final class Batch {
         /// The source of an entry's result: the machine's `slot`-th result, or `known` if that is
         /// not null.
@@ -334,6 +352,12 @@ public final class SessionedMachine {
         private final List<Source> sources = new ArrayList<>();
         private final Map<SessionKey, Integer> slots = new HashMap<>();
         private ShardTable.@Nullable Decision decision;
+
+        /// Results of the applied commands, by slot.
+        private final List<Bytes> answers = new ArrayList<>();
+
+        /// Number of sources whose results were returned.
+        private int returned;
 
         /// Adds an entry that was applied before the machine was opened: its client does not wait
         /// any more.
@@ -408,35 +432,43 @@ public final class SessionedMachine {
             sources.add(new Source(-1, null, null, new EntryResult.Refused(code, sentence)));
         }
 
+        boolean isApplied() {
+            return answers.size() == commands.size();
+        }
+
+        /// Calls the machine once, and returns the results of the entries that this has completed.
         List<EntryResult> run() {
-            @Nullable List<Bytes> answers =
-                    commands.isEmpty() ? List.of() : machine.apply(commands);
-            if (answers == null) {
-                throw new IllegalStateException("the state machine returned null from apply");
-            }
-            if (answers.size() != commands.size()) {
-                throw new IllegalStateException(
-                        "the state machine answered %d commands with %d results"
-                                .formatted(commands.size(), answers.size()));
-            }
-            for (int i = 0; i < commands.size(); i++) {
-                if ((@Nullable Object) answers.get(i) == null) {
-                    throw new IllegalStateException(
-                            "the state machine returned null as the result of entry "
-                                    + commands.get(i).index());
-                }
+            if (!isApplied()) {
+                answers.addAll(applyFirst(commands.subList(answers.size(), commands.size())));
             }
             if (decision != null) {
                 shards.applied(decision, answers.getFirst());
             }
-            List<EntryResult> all = new ArrayList<>(sources.size());
-            for (Source source : sources) {
-                all.add(result(source, answers));
+            List<EntryResult> completed = new ArrayList<>();
+            while (returned < sources.size() && sources.get(returned).slot() < answers.size()) {
+                completed.add(result(sources.get(returned++)));
             }
-            return all;
+            return completed;
         }
 
-        private EntryResult result(Source source, List<Bytes> answers) {
+        private List<Bytes> applyFirst(List<Command> rest) {
+            List<Bytes> first = machine.applyFirst(rest, RESULT_BYTES_MAX);
+            if (first.isEmpty() || first.size() > rest.size()) {
+                throw new IllegalStateException(
+                        "applyFirst returned %d results for %d commands"
+                                .formatted(first.size(), rest.size()));
+            }
+            for (int i = 0; i < first.size(); i++) {
+                if ((@Nullable Object) first.get(i) == null) {
+                    throw new IllegalStateException(
+                            "the state machine returned null as the result of entry "
+                                    + rest.get(i).index());
+                }
+            }
+            return first;
+        }
+
+        private EntryResult result(Source source) {
             if (source.known() != null) {
                 return source.known();
             }
@@ -446,6 +478,9 @@ public final class SessionedMachine {
             }
             if (source.first() != null) {
                 sessions.finish(source.first(), result);
+            } else {
+                // only session writes are repeated
+                answers.set(source.slot(), Bytes.EMPTY);
             }
             return new EntryResult.Value(result);
         }

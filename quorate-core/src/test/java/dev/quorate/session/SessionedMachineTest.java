@@ -1,14 +1,17 @@
 package dev.quorate.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.StorageFull;
 import dev.quorate.raft.Entry;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Session writes are applied once; retries get the first result (rule R20).
@@ -28,6 +31,34 @@ class SessionedMachineTest {
 
     private List<EntryResult> apply(Entry... entries) {
         return sessions.apply(List.of(entries));
+    }
+
+    @Test
+    void aLongBatchIsAppliedInPartsAndKeepsOnlyAwaitedResults() {
+        List<Entry> entries = new ArrayList<>(List.of(write(1, key(1, 5_000))));
+        while (lastIndex < 1_000) {
+            entries.add(
+                    new Entry(1, ++lastIndex, lastIndex, Entry.Kind.COMMAND, Bytes.utf8("add")));
+        }
+        entries.add(write(1_001, key(1, 5_000)));
+        List<EntryResult> observed = new ArrayList<>();
+        sessions.observe((entry, result) -> {
+            assertThat(counter.count - entry.index()).as("results in memory").isLessThan(256);
+            observed.add(result);
+        });
+        counter.fullAt = 512;
+
+        assertThatThrownBy(() -> sessions.apply(entries, 1_000)).isInstanceOf(StorageFull.class);
+        counter.fullAt = -1;
+        List<EntryResult> results = sessions.again();
+
+        assertThat(results).hasSize(1_001).endsWith(value(1_000), repeated(1));
+        assertThat(results.subList(0, 999)).containsOnly(new EntryResult.Value(Bytes.EMPTY));
+        assertThat(observed.subList(0, 1_000))
+                .isEqualTo(
+                        IntStream.rangeClosed(1, 1_000)
+                                .mapToObj(SessionedMachineTest::value)
+                                .toList());
     }
 
     private static EntryResult value(int count) {
@@ -143,9 +174,13 @@ class SessionedMachineTest {
         private final TreeMap<String, Remembered> kept = new TreeMap<>();
         private Remembered inSnapshot = new Remembered(Bytes.EMPTY, Bytes.EMPTY);
         private int count;
+        private int fullAt = -1;
 
         @Override
         public List<Bytes> apply(List<Command> commands) {
+            if (count == fullAt) {
+                throw new StorageFull("no room", new IllegalStateException("injected"));
+            }
             List<Bytes> results = new ArrayList<>();
             for (Command command : commands) {
                 Bytes result = Bytes.utf8("" + ++count);

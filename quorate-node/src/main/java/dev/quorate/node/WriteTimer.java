@@ -25,7 +25,7 @@ final class WriteTimer {
     /// An effect is passed to a state machine's lane.
     void submitted(NodeEffect.ForStateMachine effect, long nowNanos) {
         switch (effect) {
-            case NodeEffect.Apply(GroupId group, _) ->
+            case NodeEffect.Apply(GroupId group, _, _) ->
                     applying.computeIfAbsent(group, _ -> new ArrayDeque<>(2)).add(nowNanos);
             // earlier batches may stay without a result
             case NodeEffect.Open _, NodeEffect.Restore _, NodeEffect.Drop _ ->

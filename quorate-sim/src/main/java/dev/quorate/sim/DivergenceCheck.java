@@ -73,7 +73,7 @@ final class DivergenceCheck {
         if (effect instanceof NodeEffect.WriteLog(long _, GroupId group, RaftEffect.Persist persist)
                 && isChanged(group)) {
             persist.entries().forEach(entry -> written(group, entry));
-        } else if (effect instanceof NodeEffect.Apply(GroupId group, List<Entry> entries)
+        } else if (effect instanceof NodeEffect.Apply(GroupId group, List<Entry> entries, _)
                 && isChanged(group)) {
             entries.forEach(entry -> applies(node, group, entry));
         }

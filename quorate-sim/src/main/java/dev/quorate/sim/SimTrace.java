@@ -207,7 +207,8 @@ final class SimTrace {
                     group.value() * 109 + peer.value() * 113 + from * 127 + bytes;
             case NodeEffect.Open(var group, var begins, long micros) ->
                     group.value() * 131 + begins.index() * 137 + micros;
-            case NodeEffect.Apply(var group, var entries) -> group.value() * 137 + hashOf(entries);
+            case NodeEffect.Apply(var group, var entries, _) ->
+                    group.value() * 137 + hashOf(entries);
             case NodeEffect.Query query -> query.requestId() * 139 + query.appliedIndex();
             case NodeEffect.Send(var to, PeerMessage.Raft raft) ->
                     to.value() * 149 + raft.group().value() * 307 + raft.message().term() * 311;

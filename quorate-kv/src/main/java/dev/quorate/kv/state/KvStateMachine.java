@@ -102,18 +102,28 @@ public final class KvStateMachine implements ShardedStateMachine {
 
     @Override
     public List<Bytes> apply(List<Command> commands) {
+        return applyFirst(commands, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<Bytes> applyFirst(List<Command> commands, long resultBytesMax) {
         // after a call that ran out of space, commands that were written are not applied again
         int done = 0;
         while (done < interrupted.size() && commands.get(done).index() <= keys.status().index()) {
             done++;
         }
         List<Bytes> results = new ArrayList<>(interrupted.subList(0, done));
+        long bytes = 0;
         try {
             for (Command command : commands.subList(done, commands.size())) {
                 results.add(apply(command));
                 if (keys.work().isFull() || keys.isPartlyWritten() || export.recording() != null) {
                     keys.write();
                     changes.written(keys.status().index());
+                }
+                bytes += results.getLast().length();
+                if (bytes >= resultBytesMax) {
+                    break;
                 }
             }
             if (done < commands.size()) {

@@ -194,4 +194,18 @@ class KvStateMachineTest {
         // the directory is free again
         KvStateMachines.rocks(directory).close();
     }
+
+    @Test
+    void aCallEndsWhenItsResultsAreLarge() {
+        TestMachine large = new TestMachine();
+        large.write(TextLog.write("setrange @a 1000 x"));
+        Bytes write = WriteCodec.encode(TextLog.write("multi get @a ; incr @n"));
+
+        List<Bytes> results =
+                large.machine.applyFirst(
+                        Stream.generate(() -> large.next(write)).limit(10).toList(), 2_500);
+
+        assertThat(results).hasSize(3);
+        assertThat(large.read(new KvQuery.Get(Bytes.utf8("{t}n")))).isEqualTo(Reply.text("3"));
+    }
 }

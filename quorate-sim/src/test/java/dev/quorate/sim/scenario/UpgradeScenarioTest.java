@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.sim.ClientProfile;
 import dev.quorate.sim.Simulation;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A cluster with two builds, of which only the newer one supports all commands.
 class UpgradeScenarioTest {
     private static final int OLD = 1;
-    private static final int NEW = 3;
+    private static final int NEW = ClusterVersion.LATEST;
 
     /// Clients of upgraded nodes send the new command at once. It is rejected until all nodes
     /// support it, so that no replica receives a command that it cannot apply.

@@ -42,6 +42,12 @@ public interface ShardedStateMachine extends StateMachine {
         /// @param bytesMax approximate size
         Piece next(int bytesMax);
 
+        /// Whether the vShard changes faster than it is copied. Its writers are then paused from
+        /// time to time, so that the copy ends.
+        default boolean isBehind() {
+            return false;
+        }
+
         @Override
         void close();
     }

@@ -130,10 +130,19 @@ public sealed interface NodeInput {
             List<StateMachine.Remembered> results,
             boolean isLast)
             implements NodeInput {
+        /// The same piece, with [Status#BEHIND].
+        public ShardCopied behind() {
+            return new ShardCopied(
+                    group, vshard, attempt, Status.BEHIND, row, piece, results, isLast);
+        }
+
         /// Whether there is a copy.
         public enum Status {
             /// There is.
             COPIED,
+            /// There is, and the vShard changes faster than it is copied.
+            BEHIND,
+
             /// The copy was interrupted: begin again, with another attempt.
             LOST,
             /// The state machine cannot give its vShards away.

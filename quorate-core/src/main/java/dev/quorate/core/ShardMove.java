@@ -1,8 +1,10 @@
 package dev.quorate.core;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeInput.ShardCopied;
+import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.UnknownFields;
@@ -12,6 +14,7 @@ import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -29,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// A vShard to which nothing is written meanwhile is never frozen: it is marked, the last changes
 /// are copied, and it is handed over if the mark is still there. This takes two writes to the logs
 /// less out of the pause.
+///
+/// A vShard that changes faster than it is copied is frozen again and again, with ever shorter
+/// times for writes in between. A cancellation takes effect in the source's log, before the target
+/// is asked to discard anything.
 final class ShardMove {
     /// What to do next.
     sealed interface Action {
@@ -53,7 +60,9 @@ final class ShardMove {
         FREEZE,
         HAND_OVER,
         ACTIVATE,
+        ABORT,
         DISCARD,
+        ABANDON,
         CANCEL,
         REPORT
     }
@@ -61,11 +70,36 @@ final class ShardMove {
     /// How often it is tried without a freeze.
     private static final int MARKS_MAX = 3;
 
+    /// Pauses in a row that may end without a hand-over before the move is given up.
+    private static final int PAUSES_MAX = 200;
+
+    /// Shortest time for which a frozen vShard waits for a reply of the target.
+    private static final long REPLY_NANOS_MIN = 250_000_000;
+
     private final VShardMoves.Row move;
     private final Attempts attempts;
     private final NodeId self;
     private Stage stage = Stage.LOOK;
+    private int clusterVersion = ClusterVersion.LATEST;
+
+    // whether the move is to end without a hand-over, why, whether group 0 has that, and whether
+    // the source's log has it
     private boolean cancelling;
+    private String failure = "";
+    private boolean isCancelRequested;
+    private boolean isAborted;
+
+    // whether the target has not taken the last step
+    private boolean isStalled;
+
+    // whether a piece was copied that the target has not confirmed, and whether the copy was behind
+    // then
+    private boolean hasPiece;
+    private boolean isBehind;
+
+    // pauses that took too long, and the time from which on the next one may begin
+    private int pauses;
+    private long writableUntilNanos;
 
     private long attempt;
     private boolean hasCopy;
@@ -97,6 +131,24 @@ final class ShardMove {
         this.attempts = attempts;
         this.self = self;
         cancelling = move.cancelling();
+        isCancelRequested = cancelling;
+    }
+
+    /// Drives what is left of an abandoned move: the target discards its copy.
+    static ShardMove discarding(VShardMoves.Row abandoned, NodeId self) {
+        ShardMove move = new ShardMove(abandoned, () -> 0, self);
+        move.stage = Stage.DISCARD;
+        return move;
+    }
+
+    /// Sets the cluster version, which limits the steps that may be used.
+    void clusterVersion(int version) {
+        clusterVersion = version;
+    }
+
+    /// Whether the move waits for a target that does not take its steps.
+    boolean isStalled() {
+        return isStalled;
     }
 
     VShardMoves.Row move() {
@@ -106,8 +158,9 @@ final class ShardMove {
     /// The move is to be abandoned, if that is still possible.
     void cancel() {
         cancelling = true;
+        isCancelRequested = true;
         if (stage == Stage.CANCEL) {
-            stage = Stage.REPORT; // nothing was copied
+            stage = isAborted ? Stage.DISCARD : Stage.REPORT;
         }
     }
 
@@ -127,12 +180,19 @@ final class ShardMove {
                                     vshard, epoch, attempt, pieces + 1, piece, results));
             case MARK -> source(new ShardChange.Mark(vshard, epoch, attempt));
             case HAND_OVER_UNCHANGED ->
-                    source(new ShardChange.HandOverUnchanged(vshard, epoch, attempt, marked));
+                    source(
+                            ofCopy(
+                                    new ShardChange.HandOverUnchanged(
+                                            vshard, epoch, attempt, marked)));
             case FREEZE -> source(new ShardChange.Freeze(vshard, epoch, frozen));
-            case HAND_OVER -> source(new ShardChange.HandOver(vshard, epoch, frozen));
-            case ACTIVATE -> target(new ShardChange.Activate(vshard, epoch, handedOverMicros));
+            case HAND_OVER -> source(ofCopy(new ShardChange.HandOver(vshard, epoch, frozen)));
+            case ACTIVATE ->
+                    target(ofCopy(new ShardChange.Activate(vshard, epoch, handedOverMicros)));
             case DISCARD -> target(new ShardChange.Discard(vshard, epoch));
-            case CANCEL -> new Action.Report(new VShardMove.Cancel(vshard, epoch));
+            case ABORT ->
+                    source(new ShardChange.Unfreeze(vshard, epoch, ShardChange.Unfreeze.CANCELS));
+            case ABANDON -> new Action.Report(new VShardMove.Abandoned(vshard, epoch));
+            case CANCEL -> new Action.Report(cancellation());
             case REPORT ->
                     new Action.Report(
                             handedOverMicros > 0
@@ -145,6 +205,25 @@ final class ShardMove {
                                             UnknownFields.NONE)
                                     : new VShardMove.Cancelled(vshard, epoch));
         };
+    }
+
+    private ShardChange ofCopy(ShardChange step) {
+        return clusterVersion < ClusterVersion.V4 || pieces < 0
+                ? step
+                : new ShardChange.OfCopy(step, attempt, pieces);
+    }
+
+    private MetadataEntry cancellation() {
+        MetadataEntry cancel = new VShardMove.Cancel(move.vshard(), move.epoch());
+        if (failure.isEmpty() || clusterVersion < Decision.VERSION) {
+            return cancel;
+        }
+        String cause = "the move was cancelled: " + failure;
+        return new MetadataEntry.Batch(
+                List.of(
+                        cancel,
+                        Decision.onVShards(
+                                List.of(move.vshard()), move.source(), move.target(), cause)));
     }
 
     private Action source(ShardChange change) {
@@ -160,12 +239,78 @@ final class ShardMove {
         return attempt;
     }
 
-    /// The outcome of the last step is not known: find out how far the move has come.
-    void lookAgain() {
+    /// How long the current step may wait for its reply, if that is less than `usualNanos`.
+    long timeoutNanos(long nowNanos, long usualNanos) {
+        long leftNanos = budgetNanos() - (nowNanos - frozenNanos);
+        return frozen > 0 && stage == Stage.LOAD
+                ? Math.clamp(leftNanos, REPLY_NANOS_MIN, usualNanos)
+                : usualNanos;
+    }
+
+    private long budgetNanos() {
+        return Math.min(move.pauseBudgetMicros(), Long.MAX_VALUE / 2_000) * 1_000;
+    }
+
+    private boolean isOverBudget(long nowNanos) {
+        return frozen > 0 && nowNanos - frozenNanos > budgetNanos();
+    }
+
+    private boolean isStepOfTarget() {
+        return next() instanceof Action.Send send && send.group().equals(move.target());
+    }
+
+    /// The outcome of the last step is not known. Steps of the target are safe to retry; after
+    /// others the source's state shows how far the move has come.
+    void unknown(long nowNanos) {
+        if (isStepOfTarget() || next() instanceof Action.Report) {
+            failed(nowNanos);
+        } else {
+            lookAgain();
+        }
+    }
+
+    /// The last step was rejected, and had no effect.
+    void rejected(Outcome.Rejected refusal, long nowNanos) {
+        if (refusal.retry() == Outcome.Retry.NEVER && stage == Stage.LOAD) {
+            giveUp(refusal.sentence());
+        }
+        failed(nowNanos);
+    }
+
+    private void giveUp(String why) {
+        cancelling = true;
+        failure = why;
+    }
+
+    private void failed(long nowNanos) {
+        isStalled |= isStepOfTarget();
+        if (stage == Stage.DISCARD && isAborted && clusterVersion >= ClusterVersion.V4) {
+            stage = Stage.ABANDON;
+        }
+        reconsider(nowNanos);
+    }
+
+    /// A step must be retried, unless the move was cancelled or writes have waited long enough.
+    private void reconsider(long nowNanos) {
+        stage =
+                switch (stage) {
+                    case RECEIVE, MARK, FREEZE, HAND_OVER_UNCHANGED ->
+                            cancelling ? Stage.ABORT : stage;
+                    case LOAD, HAND_OVER ->
+                            cancelling
+                                    ? Stage.ABORT
+                                    : isOverBudget(nowNanos) ? Stage.UNFREEZE : stage;
+                    case LOOK, UNFREEZE, COPY, ACTIVATE, ABORT, DISCARD, ABANDON, CANCEL, REPORT ->
+                            stage;
+                };
+    }
+
+    private void lookAgain() {
         stage = Stage.LOOK;
         frozen = 0;
         marked = 0;
         marks = 0;
+        hasPiece = false;
     }
 
     /// The state machine has answered a [Action.Copy].
@@ -179,13 +324,20 @@ final class ShardMove {
 
     private void look(ShardCopied copied) {
         ShardRow row = copied.row();
-        if (copied.status() == ShardCopied.Status.UNSUPPORTED) {
-            stage = cancelling ? Stage.REPORT : Stage.CANCEL;
-        } else if (row != null
-                && row.state() == ShardRow.State.AWAY
-                && row.epoch() == move.epoch()) {
+        if (copied.status() == ShardCopied.Status.UNSUPPORTED && row == null) {
+            giveUp("the state machine of " + move.source() + " cannot give vShards away");
+            stage = isCancelRequested ? Stage.REPORT : Stage.CANCEL;
+        } else if (row != null && row.isHandedOver(move.epoch())) {
             handedOverMicros = row.stampMicros();
+            attempt = row.attempt();
+            pieces = row.piecesSent();
             stage = Stage.ACTIVATE;
+        } else if (cancelling
+                || copied.status() == ShardCopied.Status.UNSUPPORTED
+                || (row != null
+                        && row.epoch() == move.epoch()
+                        && row.attempt() == ShardChange.Unfreeze.CANCELS)) {
+            stage = Stage.ABORT;
         } else {
             // also ends what an earlier leader has begun
             attempt = attempts.next();
@@ -194,19 +346,21 @@ final class ShardMove {
     }
 
     private void took(ShardCopied copied) {
-        if (copied.status() != ShardCopied.Status.COPIED) {
+        isBehind = copied.status() == ShardCopied.Status.BEHIND;
+        if (!isBehind && copied.status() != ShardCopied.Status.COPIED) {
             lookAgain();
             return;
         }
         hasCopy = true;
         if (cancelling) {
-            stage = Stage.UNFREEZE;
+            stage = Stage.ABORT;
             return;
         }
         piece = copied.piece();
         results = copied.results();
         isLast = copied.isLast();
         if (!piece.isEmpty() || !results.isEmpty()) {
+            hasPiece = true;
             stage = Stage.LOAD;
         } else if (isLast) {
             stage = copiedAll();
@@ -229,6 +383,8 @@ final class ShardMove {
     }
 
     private Stage freeze() {
+        marks = MARKS_MAX;
+        marked = 0;
         frozen = attempts.next();
         return Stage.FREEZE;
     }
@@ -239,8 +395,14 @@ final class ShardMove {
     /// @param stampMicros log time of the entry
     /// @return false if the same step must be repeated after a pause
     boolean answered(ShardAnswer answer, long index, long stampMicros, long nowNanos) {
+        isStalled &= !isStepOfTarget();
         if (answer == ShardAnswer.LATER) {
+            reconsider(nowNanos);
             return false;
+        }
+        if (answer == ShardAnswer.REFUSED && stage == Stage.DISCARD) {
+            stage = Stage.REPORT; // the target holds no copy of this move
+            return true;
         }
         if (answer == ShardAnswer.REFUSED && stage == Stage.HAND_OVER_UNCHANGED) {
             marked = 0; // it was written meanwhile
@@ -257,7 +419,12 @@ final class ShardMove {
         }
         stage =
                 switch (stage) {
-                    case UNFREEZE -> unfrozen();
+                    case UNFREEZE -> unfrozen(nowNanos);
+                    case ABORT -> {
+                        isAborted = true;
+                        frozen = 0;
+                        yield isCancelRequested ? Stage.DISCARD : Stage.CANCEL;
+                    }
                     case RECEIVE -> {
                         hasCopy = false;
                         pieces = 0;
@@ -283,7 +450,7 @@ final class ShardMove {
                         yield Stage.ACTIVATE;
                     }
                     case ACTIVATE, DISCARD -> Stage.REPORT;
-                    case LOOK, COPY, CANCEL, REPORT -> stage;
+                    case LOOK, COPY, ABANDON, CANCEL, REPORT -> stage;
                 };
         return true;
     }
@@ -293,24 +460,38 @@ final class ShardMove {
         isPaused = true;
     }
 
-    private Stage unfrozen() {
-        boolean goesOn = frozen > 0 && !cancelling;
+    private Stage unfrozen(long nowNanos) {
+        boolean wasFrozen = frozen > 0;
         frozen = 0;
-        if (goesOn) {
-            return Stage.COPY; // the pause was too long
+        if (wasFrozen && ++pauses >= PAUSES_MAX) {
+            giveUp("writes could not be paused for long enough to copy the last changes");
         }
-        return cancelling ? Stage.DISCARD : Stage.RECEIVE;
+        if (cancelling) {
+            return Stage.ABORT;
+        }
+        if (!wasFrozen) {
+            return Stage.RECEIVE;
+        }
+        writableUntilNanos = nowNanos + budgetNanos() / pauses / pauses / 2;
+        return hasPiece ? Stage.LOAD : Stage.COPY;
     }
 
     private Stage loaded(long nowNanos) {
         pieces++;
+        hasPiece = false;
         if (cancelling) {
+            return Stage.ABORT;
+        }
+        if (isLast) {
+            return copiedAll();
+        }
+        if (isOverBudget(nowNanos)) {
+            pauses = isBehind ? pauses : 0;
             return Stage.UNFREEZE;
         }
-        if (frozen > 0 && nowNanos - frozenNanos > move.pauseBudgetMicros() * 1_000) {
-            return Stage.UNFREEZE;
-        }
-        return isLast ? copiedAll() : Stage.COPY;
+        boolean mustPause =
+                isBehind && frozen == 0 && (pauses == 0 || nowNanos - writableUntilNanos >= 0);
+        return mustPause ? freeze() : Stage.COPY;
     }
 
     @Override

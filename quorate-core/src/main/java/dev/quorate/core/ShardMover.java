@@ -6,24 +6,26 @@ import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.ShardMove.Action;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.VShardId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Drives the moves of vShards whose source group is led by this node: executes the steps of each
 /// [ShardMove], and repeats those that had no effect.
 final class ShardMover {
-    /// Maximum number of moves that a node drives at a time; the others wait.
+    /// Maximum number of moves that a node drives at a time; the others wait. Moves to a group that
+    /// does not reply do not count.
     private static final int MOVES_MAX = 16;
 
     private static final int PIECE_BYTES = 256 << 10;
@@ -36,12 +38,17 @@ final class ShardMover {
         private final ShardMove move;
         private final long term;
 
+        // whether the move was abandoned, so that the target's leader drives it
+        private final boolean isAbandoned;
+
         // the request in progress; 0 for none
         private long request;
         private boolean copying;
         private long retryAtNanos;
 
-        Running(ShardMove move, long term) {
+        Running(ShardMove move, long term, boolean isAbandoned, long nowNanos) {
+            this.isAbandoned = isAbandoned;
+            this.retryAtNanos = nowNanos;
             this.move = move;
             this.term = term;
         }
@@ -57,7 +64,7 @@ final class ShardMover {
     private final Requests requests;
     private final OwnAnswers answers;
     private final Function<GroupId, @Nullable GroupReplica> hosted;
-    private final TreeMap<VShardId, Running> running = new TreeMap<>();
+    private final TreeMap<VShardMoves.Row, Running> running = new TreeMap<>(VShardMoves.Row.ORDER);
     private long lastRequest = Requests.NODE_ITSELF;
 
     // the last number of each group's steps: terms of different groups are not related
@@ -98,7 +105,9 @@ final class ShardMover {
             answered(answer);
         }
         MetadataView view = metadata.view();
-        if (view.vshardMoves().rows().isEmpty() && running.isEmpty()) {
+        if (view.vshardMoves().rows().isEmpty()
+                && view.vshardMoves().abandoned().isEmpty()
+                && running.isEmpty()) {
             return;
         }
         update(view);
@@ -106,8 +115,9 @@ final class ShardMover {
             if (turn.now().nanos() - one.retryAtNanos >= 0) {
                 if (one.isWaiting()) {
                     // the state machine was closed, or the answer was lost with it
-                    one.move.lookAgain();
+                    one.move.unknown(turn.now().nanos());
                 }
+                one.move.clusterVersion(view.version());
                 start(one);
             }
         }
@@ -115,33 +125,72 @@ final class ShardMover {
 
     /// Adds the moves that this node drives now, and drops the others.
     private void update(MetadataView view) {
-        for (Running one : new ArrayList<>(running.values())) {
-            VShardMoves.Row row = view.vshardMoves().row(one.move.move().vshard());
-            if (row == null
-                    || row.epoch() != one.move.move().epoch()
-                    || term(row.source()) != one.term) {
-                running.remove(one.move.move().vshard());
-                CopyShard end = ShardMove.end(one.move);
-                if (end != null && hosted.apply(end.group()) != null) {
-                    turn.emit(end);
-                }
-            } else if (row.cancelling()) {
-                one.move.cancel();
-            }
-        }
-        if (view.version() < ShardChange.VERSION) {
+        running.values().removeIf(one -> hasEnded(one, view.vshardMoves()));
+        // before version 4, group 0 accepts moves during a restore
+        if (view.version() < ShardChange.VERSION || RestoreState.in(view.settings()) != null) {
             return;
         }
-        for (VShardMoves.Row row : view.vshardMoves().rows()) {
-            long term = term(row.source());
-            if (term > 0 && running.size() < MOVES_MAX && !running.containsKey(row.vshard())) {
-                ShardMove move =
-                        new ShardMove(row, () -> attempt(row.source(), term), config.self());
-                Running next = new Running(move, term);
-                next.retryAtNanos = turn.now().nanos();
-                running.put(row.vshard(), next);
+        Set<GroupId> stalled = new TreeSet<>();
+        int room = MOVES_MAX;
+        for (Running one : running.values()) {
+            if (one.move.isStalled()) {
+                stalled.add(one.move.move().target());
+            } else {
+                room--;
             }
         }
+        long now = turn.now().nanos();
+        for (VShardMoves.Row row : view.vshardMoves().rows()) {
+            // a cancellation needs no room, and must not wait for the moves before it
+            boolean mayBegin =
+                    row.cancelling()
+                            ? room > -MOVES_MAX
+                            : room > 0 && !stalled.contains(row.target());
+            long term = mayBegin && !running.containsKey(row) ? term(row.source()) : 0;
+            if (term > 0) {
+                room--;
+                ShardMove move =
+                        new ShardMove(row, () -> attempt(row.source(), term), config.self());
+                running.put(row, new Running(move, term, /* isAbandoned= */ false, now));
+            }
+        }
+        for (VShardMoves.Row row : view.vshardMoves().abandoned()) {
+            long term =
+                    room > 0 && !running.containsKey(row) && !stalled.contains(row.target())
+                            ? term(row.target())
+                            : 0;
+            if (term > 0) {
+                room--;
+                running.put(
+                        row,
+                        new Running(
+                                ShardMove.discarding(row, config.self()),
+                                term,
+                                /* isAbandoned= */ true,
+                                now));
+            }
+        }
+    }
+
+    /// Whether this node no longer drives a move. Releases its copy if so, and passes on a
+    /// cancellation if not.
+    private boolean hasEnded(Running one, VShardMoves moves) {
+        VShardMoves.Row known = one.move.move();
+        if (one.isAbandoned) {
+            return !moves.abandoned().contains(known) || term(known.target()) != one.term;
+        }
+        VShardMoves.Row row = moves.row(known.vshard());
+        if (row != null && row.epoch() == known.epoch() && term(row.source()) == one.term) {
+            if (row.cancelling()) {
+                one.move.cancel();
+            }
+            return false;
+        }
+        CopyShard end = ShardMove.end(one.move);
+        if (end != null && hosted.apply(end.group()) != null) {
+            turn.emit(end);
+        }
+        return true;
     }
 
     /// The term in which this node leads a group and has applied all entries of earlier leaders; 0
@@ -205,7 +254,8 @@ final class ShardMover {
                         ReadLevel.LINEARIZABLE,
                         payload,
                         NodeInput.Reach.FORWARD,
-                        turn.now().nanos() + REQUEST_NANOS));
+                        turn.now().nanos()
+                                + one.move.timeoutNanos(turn.now().nanos(), REQUEST_NANOS)));
     }
 
     private void answered(OwnAnswers.Answer answer) {
@@ -228,9 +278,13 @@ final class ShardMover {
                             done.stampMicros(),
                             turn.now().nanos());
             // the view shows the result
-            case Outcome.Applied _, Outcome.Rejected _ -> false;
+            case Outcome.Applied _ -> false;
+            case Outcome.Rejected refusal -> {
+                move.rejected(refusal, turn.now().nanos());
+                yield false;
+            }
             case Outcome.Unknown _ -> {
-                move.lookAgain();
+                move.unknown(turn.now().nanos());
                 yield false;
             }
         };
@@ -238,11 +292,16 @@ final class ShardMover {
 
     /// The state machine has answered a [CopyShard].
     void copied(NodeInput.ShardCopied copied) {
-        Running one = running.get(copied.vshard());
-        if (one != null && one.copying && one.move.move().source().equals(copied.group())) {
-            one.copying = false;
-            one.move.copied(copied);
-            one.retryAtNanos = turn.now().nanos();
+        for (Running one : running.values()) {
+            VShardMoves.Row row = one.move.move();
+            if (one.copying
+                    && row.vshard().equals(copied.vshard())
+                    && row.source().equals(copied.group())
+                    && one.move.attempt() == copied.attempt()) {
+                one.copying = false;
+                one.move.copied(copied);
+                one.retryAtNanos = turn.now().nanos();
+            }
         }
     }
 }

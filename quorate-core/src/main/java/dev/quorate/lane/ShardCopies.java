@@ -73,9 +73,11 @@ final class ShardCopies {
             // the machine was closed and opened again: what has changed meanwhile is not known
             return answer(request, Status.LOST, sessions);
         }
-        return open.parts().isEmpty()
-                ? nextPiece(request, sessions, open)
-                : nextPart(request, sessions, open);
+        ShardCopied next =
+                open.parts().isEmpty()
+                        ? nextPiece(request, sessions, open)
+                        : nextPart(request, sessions, open);
+        return open.copy().isBehind() ? next.behind() : next;
     }
 
     private static ShardCopied nextPiece(CopyShard request, SessionedMachine sessions, Open open) {

@@ -33,6 +33,7 @@ final class EntryFields {
             case DescriptorChange e -> DescriptorFields.write(to, e);
             case MigrationChange e -> MigrationFields.write(to, e);
             case VShardMove e -> VShardMoveFields.write(to, e);
+            case RestoreStep e -> e.write(to);
             case Decision e -> DecisionLog.write(to, e);
             case GroupMerge e -> VShardMoveFields.write(to, e);
             case MetadataEntry.RevokeIdentity e -> SecurityFields.write(to, e);
@@ -159,8 +160,12 @@ final class EntryFields {
                     DESCRIPTOR_DRAIN_END ->
                     DescriptorFields.read(kind, from);
             case MIGRATION_CHECKPOINT, MIGRATION_ABORT -> MigrationFields.read(kind, from);
-            case VSHARD_MOVE_PREPARE, VSHARD_MOVE_CANCEL, VSHARD_MOVE_CANCELLED ->
+            case VSHARD_MOVE_PREPARE,
+                    VSHARD_MOVE_CANCEL,
+                    VSHARD_MOVE_CANCELLED,
+                    VSHARD_MOVE_ABANDONED ->
                     VShardMoveFields.read(kind, from);
+            case RESTORE_STEP -> RestoreStep.read(from);
             case DECISION -> DecisionLog.read(from);
             case GROUP_MERGE_BEGIN, GROUP_MERGE_COMPLETE -> VShardMoveFields.readMerge(kind, from);
             case REVOKE_IDENTITY,

@@ -59,6 +59,8 @@ enum EntryKind {
     GROUP_MERGE_BEGIN(116, 3),
     GROUP_MERGE_COMPLETE(117, 3),
     DECISION(118, Decision.VERSION),
+    VSHARD_MOVE_ABANDONED(119, ClusterVersion.V4),
+    RESTORE_STEP(120, ClusterVersion.V4),
     REGISTRY_PUT(128, 2),
     REGISTRY_REMOVE(129, 2),
     SESSION_KEEP(130, 2),
@@ -128,6 +130,8 @@ enum EntryKind {
             case VShardMove.Cancel _ -> VSHARD_MOVE_CANCEL;
             case VShardMove.Cancelled _ -> VSHARD_MOVE_CANCELLED;
             case Decision _ -> DECISION;
+            case VShardMove.Abandoned _ -> VSHARD_MOVE_ABANDONED;
+            case RestoreStep _ -> RESTORE_STEP;
             case GroupMerge.Begin _ -> GROUP_MERGE_BEGIN;
             case GroupMerge.Complete _ -> GROUP_MERGE_COMPLETE;
             case TopologyChange.Join _ -> JOIN;

@@ -29,6 +29,10 @@ final class GroupMergeRules {
         if (draft.routing.group(into) == null) {
             return new Rejected(UNKNOWN_GROUP, "there is no group " + into);
         }
+        Rejected restoring = RestoreRules.moveRefusal(draft);
+        if (restoring != null) {
+            return restoring;
+        }
         for (VShardMoves.Merge merge : draft.vshardMoves.merges()) {
             if (merge.group().equals(group) && merge.into().equals(into)) {
                 return MetadataDraft.APPLIED;
@@ -50,7 +54,10 @@ final class GroupMergeRules {
             return new Rejected(CONFLICT, group + " still has vShards");
         }
         draft.routing = draft.routing.without(group, draft.index);
-        draft.vshardMoves = draft.vshardMoves.withoutMergeOf(group);
+        draft.vshardMoves =
+                draft.vshardMoves
+                        .withoutMergeOf(group)
+                        .withoutAbandoned(row -> row.target().equals(group));
         return MetadataDraft.APPLIED;
     }
 }

@@ -43,7 +43,7 @@ final class MetadataDraft {
     private long catalogEntriesApplied;
     private boolean catalogChanged;
     private long surrogateHighWater;
-    private SortedMap<String, String> settings;
+    SortedMap<String, String> settings;
 
     MetadataDraft(MetadataView base, long index, long stampMicros) {
         this.base = base;
@@ -152,6 +152,7 @@ final class MetadataDraft {
                 decisions = decisions.with(new DecisionLog.Row(index, nowMicros, decision));
                 yield APPLIED;
             }
+            case RestoreStep step -> RestoreRules.apply(this, step);
             case GroupMerge change -> GroupMergeRules.apply(this, change);
             case CaTrustChange change -> TrustRules.apply(this, change);
             case NodeKeyChange change -> IdentityRules.apply(this, change);

@@ -34,6 +34,7 @@ public sealed interface MetadataEntry
                 MigrationChange,
                 NodeKeyChange,
                 RegistryChange,
+                RestoreStep,
                 RoutingChange,
                 TopologyChange,
                 VShardMove {

@@ -60,4 +60,17 @@ public sealed interface VShardMove extends MetadataEntry {
             this(vshard, epoch, UnknownFields.NONE);
         }
     }
+
+    /// Reports that the source remains the owner, although the target did not reply. Ends the move;
+    /// the target deletes the imported data when it is back, and then reports [Cancelled].
+    record Abandoned(VShardId vshard, long epoch, UnknownFields unknown) implements VShardMove {
+        public Abandoned {
+            GroupInfo.requireNotNegative("epoch", epoch);
+        }
+
+        /// Creates an entry without unknown fields.
+        public Abandoned(VShardId vshard, long epoch) {
+            this(vshard, epoch, UnknownFields.NONE);
+        }
+    }
 }

@@ -20,6 +20,7 @@ final class VShardMoveFields {
                             .number(4, e.pauseBudgetMicros());
             case VShardMove.Cancel e -> vshard.number(2, e.epoch());
             case VShardMove.Cancelled e -> vshard.number(2, e.epoch());
+            case VShardMove.Abandoned e -> vshard.number(2, e.epoch());
         };
     }
 
@@ -33,6 +34,9 @@ final class VShardMoveFields {
                     vshard, source, target, pauseBudgetMicros, from.unknown());
         }
         long epoch = from.number(2);
+        if (kind == EntryKind.VSHARD_MOVE_ABANDONED) {
+            return new VShardMove.Abandoned(vshard, epoch, from.unknown());
+        }
         return kind == EntryKind.VSHARD_MOVE_CANCEL
                 ? new VShardMove.Cancel(vshard, epoch, from.unknown())
                 : new VShardMove.Cancelled(vshard, epoch, from.unknown());
@@ -52,9 +56,9 @@ final class VShardMoveFields {
         return new GroupMerge.Begin(group, into, from.unknown());
     }
 
-    static FieldWriter table(VShardMoves moves) {
+    private static List<byte[]> rows(List<VShardMoves.Row> moves) {
         List<byte[]> rows = new ArrayList<>();
-        for (VShardMoves.Row row : moves.rows()) {
+        for (VShardMoves.Row row : moves) {
             rows.add(
                     new FieldWriter()
                             .number(1, row.vshard().value())
@@ -65,18 +69,24 @@ final class VShardMoveFields {
                             .flag(6, row.cancelling())
                             .toByteArray());
         }
+        return rows;
+    }
+
+    static FieldWriter table(VShardMoves moves) {
         long[] merges =
                 moves.merges().stream()
                         .flatMapToLong(
                                 one -> LongStream.of(one.group().value(), one.into().value()))
                         .toArray();
-        return new FieldWriter().sequence(1, rows).numbers(2, merges);
+        return new FieldWriter()
+                .sequence(1, rows(moves.rows()))
+                .numbers(2, merges)
+                .sequence(3, rows(moves.abandoned()));
     }
 
-    static VShardMoves readTable(ByteBuffer encoded) {
-        FieldReader from = new FieldReader("moves of vShards", encoded);
+    private static List<VShardMoves.Row> readRows(List<ByteBuffer> parts) {
         List<VShardMoves.Row> rows = new ArrayList<>();
-        for (ByteBuffer part : from.sequence(1)) {
+        for (ByteBuffer part : parts) {
             FieldReader row = new FieldReader("move of a vShard", part);
             VShardId vshard = new VShardId(row.count(1));
             GroupId source = new GroupId(row.number(2));
@@ -89,6 +99,12 @@ final class VShardMoveFields {
                     new VShardMoves.Row(
                             vshard, source, target, epoch, pauseBudgetMicros, cancelling));
         }
+        return rows;
+    }
+
+    static VShardMoves readTable(ByteBuffer encoded) {
+        FieldReader from = new FieldReader("moves of vShards", encoded);
+        List<VShardMoves.Row> rows = readRows(from.sequence(1));
         long[] numbers = from.numbers(2);
         if (numbers.length % 2 != 0) {
             throw from.malformed("field 2 ends within a merge");
@@ -97,7 +113,8 @@ final class VShardMoveFields {
         for (int i = 0; i < numbers.length; i += 2) {
             merges.add(new VShardMoves.Merge(new GroupId(numbers[i]), new GroupId(numbers[i + 1])));
         }
+        List<VShardMoves.Row> abandoned = readRows(from.sequence(3));
         from.requireAllKnown();
-        return new VShardMoves(rows, merges);
+        return new VShardMoves(rows, merges, abandoned);
     }
 }

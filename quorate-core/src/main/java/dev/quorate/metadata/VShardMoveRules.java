@@ -35,19 +35,33 @@ final class VShardMoveRules {
                 draft.vshardMoves = draft.vshardMoves.withoutMergeOf(row.source());
                 yield MetadataDraft.APPLIED;
             }
+            case VShardMove.Abandoned c -> end(draft, row, c, c.epoch());
             case VShardMove.Cancelled c -> {
-                if (row == null || row.epoch() != c.epoch()) {
-                    yield unknown(change, c.epoch());
-                }
-                if (!row.cancelling()) {
-                    yield new Rejected(
-                            CONFLICT,
-                            "no cancellation was requested for the move of " + c.vshard());
-                }
-                draft.vshardMoves = draft.vshardMoves.without(c.vshard());
-                yield MetadataDraft.APPLIED;
+                VShardMoves before = draft.vshardMoves;
+                draft.vshardMoves =
+                        before.withoutAbandoned(
+                                one -> one.vshard().equals(c.vshard()) && one.epoch() == c.epoch());
+                yield draft.vshardMoves.equals(before)
+                        ? end(draft, row, c, c.epoch())
+                        : MetadataDraft.APPLIED;
             }
         };
+    }
+
+    private static MetadataOutcome end(
+            MetadataDraft draft, VShardMoves.@Nullable Row row, VShardMove change, long epoch) {
+        if (row == null || row.epoch() != epoch) {
+            return unknown(change, epoch);
+        }
+        if (!row.cancelling()) {
+            return new Rejected(
+                    CONFLICT, "no cancellation was requested for the move of " + row.vshard());
+        }
+        draft.vshardMoves =
+                change instanceof VShardMove.Abandoned
+                        ? draft.vshardMoves.withAbandoned(row)
+                        : draft.vshardMoves.without(row.vshard());
+        return MetadataDraft.APPLIED;
     }
 
     /// The reason why a report of an owner contradicts the move in progress; null if it does not.
@@ -76,6 +90,21 @@ final class VShardMoveRules {
         if (row != null) {
             return new Rejected(
                     CONFLICT, change.vshard() + " is already moving to " + row.target());
+        }
+        Rejected restoring = RestoreRules.moveRefusal(draft);
+        if (restoring != null) {
+            return restoring;
+        }
+        if (draft.vshardMoves.abandoned().stream()
+                .anyMatch(one ->
+                        one.vshard().equals(change.vshard())
+                                && one.target().equals(change.target()))) {
+            return new Rejected(
+                    CONFLICT,
+                    change.target()
+                            + " has not discarded its copy of "
+                            + change.vshard()
+                            + " from a cancelled move yet; retry when it has a leader");
         }
         if (draft.migrations.rowOf(change.vshard()) != null) {
             return new Rejected(

@@ -5,13 +5,16 @@ import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Moves of vShards between groups in progress.
 ///
 /// @param rows by ascending vShard, one for each at most
 /// @param merges groups that are removed after their vShards have moved, ascending
-public record VShardMoves(List<Row> rows, List<Merge> merges) {
+/// @param abandoned cancelled moves whose target has not discarded its copy yet, in the order of
+///   their cancellation
+public record VShardMoves(List<Row> rows, List<Merge> merges, List<Row> abandoned) {
     /// No moves.
     public static final VShardMoves EMPTY = new VShardMoves(List.of(), List.of());
 
@@ -29,6 +32,10 @@ public record VShardMoves(List<Row> rows, List<Merge> merges) {
             long epoch,
             long pauseBudgetMicros,
             boolean cancelling) {
+        /// Identifies a move, whether or not it is being cancelled.
+        public static final Comparator<Row> ORDER =
+                Comparator.comparing(Row::vshard).thenComparingLong(Row::epoch);
+
         public Row {
             GroupInfo.requireNotNegative("epoch", epoch);
             GroupInfo.requireNotNegative("pause budget", pauseBudgetMicros);
@@ -42,12 +49,18 @@ public record VShardMoves(List<Row> rows, List<Merge> merges) {
                 throw new IllegalArgumentException("vShards that move must ascend");
             }
         }
+        abandoned = List.copyOf(abandoned);
         merges = List.copyOf(merges);
         for (int i = 1; i < merges.size(); i++) {
             if (merges.get(i - 1).group().compareTo(merges.get(i).group()) >= 0) {
                 throw new IllegalArgumentException("groups that are merged must ascend");
             }
         }
+    }
+
+    /// Moves of which none was abandoned.
+    public VShardMoves(List<Row> rows, List<Merge> merges) {
+        this(rows, merges, List.of());
     }
 
     /// The move of the vShard; null for none.
@@ -64,14 +77,16 @@ public record VShardMoves(List<Row> rows, List<Merge> merges) {
         List<Row> next = new ArrayList<>(without(row.vshard()).rows);
         next.add(row);
         next.sort(Comparator.comparingInt(other -> other.vshard().value()));
-        return new VShardMoves(next, merges);
+        return new VShardMoves(next, merges, abandoned);
     }
 
     VShardMoves without(VShardId vshard) {
         return row(vshard) == null
                 ? this
                 : new VShardMoves(
-                        rows.stream().filter(row -> !row.vshard().equals(vshard)).toList(), merges);
+                        rows.stream().filter(row -> !row.vshard().equals(vshard)).toList(),
+                        merges,
+                        abandoned);
     }
 
     /// The merge that removes the group; null for none.
@@ -94,11 +109,23 @@ public record VShardMoves(List<Row> rows, List<Merge> merges) {
         List<Merge> next = new ArrayList<>(merges);
         next.add(merge);
         next.sort(Comparator.comparing(Merge::group));
-        return new VShardMoves(rows, next);
+        return new VShardMoves(rows, next, abandoned);
     }
 
     VShardMoves withoutMergeOf(GroupId group) {
         return new VShardMoves(
-                rows, merges.stream().filter(merge -> !merge.group().equals(group)).toList());
+                rows,
+                merges.stream().filter(merge -> !merge.group().equals(group)).toList(),
+                abandoned);
+    }
+
+    VShardMoves withAbandoned(Row row) {
+        List<Row> next = new ArrayList<>(abandoned);
+        next.add(row);
+        return new VShardMoves(without(row.vshard()).rows, merges, next);
+    }
+
+    VShardMoves withoutAbandoned(Predicate<Row> isDone) {
+        return new VShardMoves(rows, merges, abandoned.stream().filter(isDone.negate()).toList());
     }
 }

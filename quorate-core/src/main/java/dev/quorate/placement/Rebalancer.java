@@ -8,6 +8,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.types.GroupId;
@@ -136,6 +137,7 @@ public final class Rebalancer {
         if (!load.isKnown()
                 || view.version() < Decision.VERSION
                 || Placement.isPaused(view)
+                || RestoreState.in(view.settings()) != null
                 || Placement.isUpgrading(view, new NodeInventory(view, SilentNodes.NONE))) {
             return List.of();
         }

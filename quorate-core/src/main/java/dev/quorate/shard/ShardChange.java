@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -56,7 +57,10 @@ public sealed interface ShardChange {
     record Freeze(VShardId vshard, long epoch, long attempt) implements ShardChange {}
 
     /// Source: accepts writes. Steps with lower attempts have no effect any more.
-    record Unfreeze(VShardId vshard, long epoch, long attempt) implements ShardChange {}
+    record Unfreeze(VShardId vshard, long epoch, long attempt) implements ShardChange {
+        /// The attempt that cancels the move: no later step of it can have a higher one.
+        public static final long CANCELS = Long.MAX_VALUE;
+    }
 
     /// Source: gives the vShard away, if it is frozen by this very attempt. The one step that
     /// decides.
@@ -97,6 +101,45 @@ public sealed interface ShardChange {
     /// part of a move. Refused if the vShard has been received under this epoch or a later one.
     record Restore(VShardId vshard, long epoch) implements ShardChange {}
 
+    /// A [HandOver], [HandOverUnchanged] or [Activate] that names the copy on which it relies. The
+    /// source records that, and the target refuses to activate any other copy.
+    ///
+    /// @param copyAttempt of the [Receive] that began the copy
+    /// @param pieces number of its last [Load]
+    record OfCopy(ShardChange step, long copyAttempt, long pieces) implements ShardChange {
+        public OfCopy {
+            if (!(step instanceof HandOver
+                    || step instanceof HandOverUnchanged
+                    || step instanceof Activate)) {
+                throw new MalformedBytes("a step that relies on no copy");
+            }
+        }
+
+        @Override
+        public VShardId vshard() {
+            return step.vshard();
+        }
+
+        @Override
+        public long epoch() {
+            return step.epoch();
+        }
+    }
+
+    /// Source: changes nothing, and is refused if the vShard was handed over. Shows a backup where
+    /// a moving vShard is.
+    record Locate(VShardId vshard, long epoch) implements ShardChange {}
+
+    /// The cluster version from which on this change may be in a log.
+    default int since() {
+        return this instanceof OfCopy || this instanceof Locate ? ClusterVersion.V4 : VERSION;
+    }
+
+    /// This change, or the one inside an [OfCopy].
+    default ShardChange step() {
+        return this;
+    }
+
     /// Whether a payload is such a change, and not a session write.
     static boolean isOne(Bytes payload) {
         return !payload.isEmpty() && payload.at(0) == FORMAT;
@@ -106,7 +149,7 @@ public sealed interface ShardChange {
     /// [Activate] (rule R19); 0 for any. The source's followers have accepted it, so the target's
     /// may, too.
     static long afterMicros(Bytes payload) {
-        return isOne(payload) && decode(payload) instanceof Activate activate
+        return isOne(payload) && decode(payload).step() instanceof Activate activate
                 ? activate.afterMicros
                 : 0;
     }
@@ -130,6 +173,9 @@ public sealed interface ShardChange {
             case Restore _ -> head(out, 9).finish();
             case Mark c -> head(out, 10).i64(c.attempt).finish();
             case HandOverUnchanged c -> head(out, 11).i64(c.attempt).i64(c.markIndex).finish();
+            case OfCopy c ->
+                    head(out, 12).i64(c.copyAttempt).i64(c.pieces).bytes(c.step.encode()).finish();
+            case Locate _ -> head(out, 13).finish();
         };
     }
 
@@ -165,10 +211,23 @@ public sealed interface ShardChange {
                     case 9 -> new Restore(vshard, epoch);
                     case 10 -> new Mark(vshard, epoch, in.i64());
                     case 11 -> new HandOverUnchanged(vshard, epoch, in.i64(), in.i64());
+                    case 12 -> ofCopy(vshard, epoch, in);
+                    case 13 -> new Locate(vshard, epoch);
                     default -> throw new MalformedBytes("a change of kind " + kind);
                 };
         in.end();
         return change;
+    }
+
+    private static OfCopy ofCopy(VShardId vshard, long epoch, BytesReader in) {
+        long copyAttempt = in.i64();
+        long pieces = in.i64();
+        Bytes inner = in.bytes();
+        ShardChange step = inner.length() > 1 && inner.at(1) == 12 ? null : decode(inner);
+        if (step == null || !step.vshard().equals(vshard) || step.epoch() != epoch) {
+            throw new MalformedBytes("a copy is named for a step of another move");
+        }
+        return new OfCopy(step, copyAttempt, pieces);
     }
 
     private static Load load(VShardId vshard, long epoch, BytesReader in) {

@@ -14,7 +14,8 @@ import java.util.List;
 ///
 /// @param epoch the latest move that concerned it
 /// @param attempt the latest step of that move
-/// @param pieces number of the last piece received
+/// @param pieces number of the last piece received; after a hand-over that names its copy, one more
+///   than the number of pieces sent
 /// @param stampMicros log time of the hand-over, if the vShard was given away; the end of a pause
 /// @param earlierEpoch the epoch before it was received, to which the row returns if an attempt
 ///   fails
@@ -78,6 +79,30 @@ public record ShardRow(
         State state = in.choice(STATES);
         return new ShardRow(
                 new VShardId(in.i32()), state, in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+    }
+
+    /// Whether the vShard was handed over in this move, and not just discarded.
+    public boolean isHandedOver(long move) {
+        return state == State.AWAY && epoch == move && stampMicros > 0;
+    }
+
+    /// Number of pieces in the copy that was handed over, which has this row's attempt; -1 if the
+    /// hand-over did not name it.
+    public long piecesSent() {
+        return pieces - 1;
+    }
+
+    ShardRow withCopySent(long copyAttempt, long count) {
+        return new ShardRow(
+                vshard, state, epoch, copyAttempt, count + 1, stampMicros, earlierEpoch);
+    }
+
+    /// Whether the group has received exactly this copy, and not activated it yet.
+    public boolean holdsCopy(long move, long copyAttempt, long count) {
+        return state == State.RECEIVING
+                && epoch == move
+                && attempt == copyAttempt
+                && pieces == count;
     }
 
     ShardRow as(State next, long nextEpoch, long nextAttempt) {

@@ -209,7 +209,31 @@ public final class ShardTable {
             case ShardChange.Discard c -> discard(row, c);
             case ShardChange.Pause c -> pause(c, stampMicros);
             case ShardChange.Restore c -> restore(row, c);
+            case ShardChange.OfCopy c -> ofCopy(row, c, decide(c.step(), index, stampMicros));
+            case ShardChange.Locate c ->
+                    unchanged(isReadable(List.of(c.vshard()), _ -> true) ? DONE : REFUSED);
         };
+    }
+
+    /// @param plain the decision on the step without its copy
+    private static Decision ofCopy(
+            @Nullable ShardRow row, ShardChange.OfCopy change, Decision plain) {
+        ShardRow next = plain.next();
+        if (!(change.step() instanceof ShardChange.Activate)) {
+            return next == null
+                    ? plain
+                    : new Decision(
+                            plain.answer(),
+                            plain.work(),
+                            next.withCopySent(change.copyAttempt(), change.pieces()),
+                            row);
+        }
+        boolean isDiscarded = is(row, AWAY, change.epoch());
+        boolean isOtherCopy =
+                next != null
+                        && row != null
+                        && !row.holdsCopy(change.epoch(), change.copyAttempt(), change.pieces());
+        return isDiscarded || isOtherCopy ? unchanged(REFUSED) : plain;
     }
 
     /// The removal of what is left of a vShard.

@@ -3,9 +3,8 @@ package dev.quorate.kvsim;
 import dev.quorate.api.StateMachine;
 import dev.quorate.kv.backup.StoreExport;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.node.RejectedException;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.StateRestore;
-import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -52,6 +51,15 @@ final class BackupOperator {
             store.isQuiet = store.random.chance(0.8);
             after(RedisCall.FLUSHALL, process -> restore(process, backup));
             store.cluster.after(store.random.nextLong(400_000_000), () -> store.isQuiet = false);
+            if (store.random.chance(0.2)) {
+                running++;
+                store.cluster.after(
+                        store.random.nextLong(200_000_000),
+                        () -> {
+                            running--;
+                            run(this::cancel);
+                        });
+            }
         }
     }
 
@@ -78,16 +86,22 @@ final class BackupOperator {
 
     private @Nullable Backup unfinished() {
         MetadataView view = store.cluster.view();
-        String restore = view == null ? "" : view.settings().getOrDefault("cluster.restoring", "");
+        RestoreState restore = view == null ? null : RestoreState.in(view.settings());
         return backups.stream()
-                .filter(backup -> restore.startsWith(backup.name()))
+                .filter(backup -> restore != null && restore.name().equals(backup.name()))
                 .findFirst()
                 .orElse(null);
     }
 
     private void finish() {
         Backup backup = Objects.requireNonNull(unfinished());
-        run(process -> restore(process, backup));
+        run(store.random.nextBoolean() ? process -> restore(process, backup) : this::cancel);
+    }
+
+    private void cancel(StoreProcess process) {
+        if (process.node.restore().cancel()) {
+            store.count("cancelled restores");
+        }
     }
 
     private void run(Consumer<StoreProcess> operation) {
@@ -99,7 +113,7 @@ final class BackupOperator {
         process.spawn(() -> {
             try {
                 operation.accept(process);
-            } catch (WholeState.Failed | RejectedException | UnknownException failed) {
+            } catch (WholeState.Failed failed) {
                 store.cluster.event(
                         "an operation on " + process.id + " failed: " + failed.getMessage());
                 process.sleep(50_000_000);
@@ -168,7 +182,7 @@ final class BackupOperator {
         for (VShardId vshard : CommandMix.VSHARDS) {
             restore.load(number, vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
         }
-        restore.end();
+        restore.end(backup.name(), number);
         for (VShardId vshard : CommandMix.VSHARDS) {
             if (store.oracle.restored.getOrDefault(vshard, 0L) < number) {
                 throw store.cluster.unsafe("a restore reports success without " + vshard);

@@ -72,7 +72,7 @@ final class LateSteps {
         if (message instanceof PeerMessage.Forward forward
                 && forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
                 && ShardChange.isOne(forward.payload())) {
-            ShardChange step = ShardChange.decode(forward.payload());
+            ShardChange step = ShardChange.decode(forward.payload()).step();
             if (isLate.test(step)) {
                 held.add(new Held(to, new NodeInput.Received(from, message), step.vshard()));
                 changeDriver(step.vshard());

@@ -30,44 +30,50 @@ final class ShardChangeSender {
     /// Sends all changes at once.
     ///
     /// @param endNanos when to give up
-    /// @return whether all groups have done theirs
+    /// @return the reply to each; [ShardAnswer#LATER] if its group has not decided in time
     /// @throws WholeState.Failed if a group will never take a change
-    boolean all(List<ForGroup> changes, long endNanos) {
-        List<CompletableFuture<Outcome>> sent = new ArrayList<>();
-        for (ForGroup one : changes) {
-            sent.add(submit(one));
-        }
-        boolean areDone = true;
+    List<ShardAnswer> all(List<ForGroup> changes, long endNanos) {
+        List<CompletableFuture<Outcome>> sent = changes.stream().map(this::submit).toList();
+        List<ShardAnswer> answers = new ArrayList<>();
         for (int i = 0; i < changes.size(); i++) {
-            areDone &= isDone(changes.get(i), gateway.scheduler().join(sent.get(i)), endNanos);
+            answers.add(answer(changes.get(i), sent.get(i), endNanos));
         }
-        return areDone;
+        return answers;
     }
 
-    /// Sends one change; otherwise like [#all].
-    boolean one(GroupId group, ShardChange change, long endNanos) {
-        return all(List.of(new ForGroup(group, change)), endNanos);
+    /// Like [#all], and fails unless every group decides.
+    ///
+    /// @param remedy ends the message of the failure
+    List<ShardAnswer> decided(List<ForGroup> changes, Duration limit, String remedy) {
+        List<ShardAnswer> answers = all(changes, gateway.scheduler().nanos() + limit.toNanos());
+        int open = answers.indexOf(ShardAnswer.LATER);
+        if (open >= 0) {
+            throw new WholeState.Failed(changes.get(open).group() + " does not answer" + remedy);
+        }
+        return answers;
     }
 
     private CompletableFuture<Outcome> submit(ForGroup one) {
         return gateway.submitOnce(one.group(), one.change().encode(), REQUEST, Reach.FORWARD);
     }
 
-    private boolean isDone(ForGroup one, Outcome first, long endNanos) {
-        Outcome outcome = first;
-        while (true) {
+    private ShardAnswer answer(ForGroup one, CompletableFuture<Outcome> first, long endNanos) {
+        Outcome outcome = gateway.scheduler().join(first);
+        for (long pauseNanos = 0; ; pauseNanos = PAUSE_NANOS) {
             if (outcome instanceof Applied done) {
                 ShardAnswer answer = ShardAnswer.decode(done.result());
                 if (answer != ShardAnswer.LATER) {
-                    return answer == ShardAnswer.DONE;
+                    return answer;
                 }
             } else if (outcome instanceof Rejected refused && refused.retry() == Retry.NEVER) {
                 throw new WholeState.Failed(one.group() + " refuses: " + refused.sentence());
             }
-            if (gateway.scheduler().nanos() - endNanos >= 0) {
-                return false;
+            if (gateway.scheduler().nanos() - endNanos >= 0
+                    || !gateway.isOpen()
+                    || Thread.currentThread().isInterrupted()) {
+                return ShardAnswer.LATER;
             }
-            gateway.scheduler().sleep(PAUSE_NANOS);
+            gateway.scheduler().sleep(pauseNanos);
             outcome = gateway.scheduler().join(submit(one));
         }
     }

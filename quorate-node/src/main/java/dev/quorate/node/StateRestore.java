@@ -1,40 +1,49 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.metadata.MetadataEntry.SetClusterSetting;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreRules;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.RestoreState.Stage;
+import dev.quorate.metadata.RestoreStep;
+import dev.quorate.metadata.RoutingTable;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.WholeState.Failed;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// Loads a backup into a new cluster. Methods block; meant for virtual threads. Thread-safe.
+/// Loads a backup into a cluster without data. Group 0 records each stage before its first step, so
+/// any node can continue or cancel an interrupted restore.
+///
+/// Methods block; meant for virtual threads. Thread-safe.
 public final class StateRestore {
-    private static final Duration LOADING = Duration.ofSeconds(60);
+    private static final Duration STEP = Duration.ofSeconds(60);
 
-    /// Name and number of the backup that is being restored; empty after its end.
-    private static final String RESTORING = "cluster.restoring";
-
-    /// Name and number of the backup that was restored last.
-    private static final String RESTORED = "cluster.restored";
+    // A vShard is closed under attempt 1. Each higher attempt first removes all that it holds.
+    private static final long LOADING = 2;
+    private static final long CANCELLING = 3;
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
-    private final Scheduler scheduler;
     private final WholeState state;
     private final List<VShardId> vshards;
 
     StateRestore(RequestGateway gateway, GroupZero zero, List<VShardId> vshards) {
+        this.zero = zero;
         this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
-        this.zero = zero;
-        scheduler = gateway.scheduler();
         state = new WholeState(gateway, zero);
     }
 
@@ -43,43 +52,108 @@ public final class StateRestore {
     /// An interrupted restore continues when it is repeated.
     ///
     /// @param name of the backup
-    /// @param check runs while no group accepts writes; throws if there is data. Not run when a
-    ///   restore continues
+    /// @param check throws if there is data. Runs at first, and again while no group accepts
+    ///   writes; not when a restore continues to load
     /// @return the number under which the vShards are loaded
-    /// @throws Failed if the cluster does not answer, or another restore is incomplete
+    /// @throws Failed if the cluster does not answer, vShards are moving, or another restore is
+    ///   incomplete
     public long begin(String name, Consumer<List<GroupId>> check) {
-        String unfinished = state.confirmed().settings().getOrDefault(RESTORING, "");
-        if (!unfinished.isEmpty()) {
-            String[] nameAndNumber = unfinished.split(" ", 2);
-            if (!nameAndNumber[0].equals(name)) {
-                throw new Failed(
-                        "the restore of backup %s is incomplete: repeat it, or create a new cluster"
-                                .formatted(nameAndNumber[0]));
+        String word = name.replace(' ', '_');
+        RestoreState restore = RestoreState.in(state.confirmed().settings());
+        if (restore != null
+                && restore.stage() != Stage.CLOSING
+                && restore.stage() != Stage.LOADING) {
+            reopen(restore);
+            restore = null;
+        }
+        if (restore == null) {
+            // a cluster with data is not disturbed
+            check.accept(WholeState.owners(zero.view()));
+            restore = enter(new RestoreState(word, 0, Stage.CLOSING));
+        } else if (!restore.name().equals(word)) {
+            throw new Failed(restore.refusal());
+        }
+        if (restore.stage() == Stage.CLOSING) {
+            close(restore, check);
+        }
+        return restore.number();
+    }
+
+    private void close(RestoreState restore, Consumer<List<GroupId>> check) {
+        List<GroupId> owners = WholeState.owners(state.confirmed());
+        try {
+            if (send(vshards, vshard -> new ShardChange.Restore(vshard, restore.number()))
+                    .contains(ShardAnswer.REFUSED)) {
+                throw new Failed("the groups did not all accept a restore; repeat it");
             }
-            return Long.parseLong(nameAndNumber[1]);
+            check.accept(owners);
+        } catch (RuntimeException refused) {
+            reopen(enter(restore.at(Stage.WITHDRAWING)));
+            throw refused;
         }
-        long number = set("");
-        boolean areReceiving = state.atOneMoment(LOADING, owners -> receive(owners, number, check));
-        if (!areReceiving) {
-            throw new Failed("the groups did not all accept a restore; repeat it");
-        }
-        set(name + " " + number);
-        return number;
+        enter(restore.at(Stage.LOADING));
     }
 
-    private boolean receive(List<GroupId> owners, long number, Consumer<List<GroupId>> check) {
-        check.accept(owners);
-        List<ForGroup> restores = new ArrayList<>();
-        for (VShardId vshard : vshards) {
-            ShardChange restore = new ShardChange.Restore(vshard, number);
-            restores.add(new ForGroup(owners.get(vshard.value()), restore));
-        }
-        return changes.all(restores, scheduler.nanos() + LOADING.toNanos() / 2);
+    /// The restore that has begun and not ended, as far as this node has applied group 0; null for
+    /// none.
+    public @Nullable RestoreState incomplete() {
+        return RestoreState.in(zero.view().settings());
     }
 
-    private long set(String restoring) {
-        Outcome outcome = zero.propose(new SetClusterSetting(RESTORING, restoring));
-        return Outcomes.applied(outcome).at().index();
+    /// Ends an incomplete restore, whichever node runs it. vShards that are loaded keep their data,
+    /// and the others are empty.
+    ///
+    /// @return false if there is none
+    /// @throws Failed if the cluster does not answer
+    public boolean cancel() {
+        RestoreState restore = RestoreState.in(state.confirmed().settings());
+        if (restore == null) {
+            return false;
+        }
+        boolean hasLoaded = restore.stage() == Stage.LOADING || restore.stage() == Stage.CANCELLING;
+        reopen(enter(restore.at(hasLoaded ? Stage.CANCELLING : Stage.WITHDRAWING)));
+        return true;
+    }
+
+    private void reopen(RestoreState restore) {
+        long number = restore.number();
+        // also vShards that were never closed, since a late step could still close them
+        send(vshards, vshard -> new ShardChange.Restore(vshard, number));
+        if (restore.stage() == Stage.CANCELLING) {
+            send(vshards, vshard -> new ShardChange.Receive(vshard, number, CANCELLING));
+        }
+        send(vshards, vshard -> new ShardChange.Activate(vshard, number, 0));
+        enter(restore.at(Stage.CANCELLED));
+    }
+
+    /// Records a stage in group 0, and returns it with the number of the restore.
+    private RestoreState enter(RestoreState next) {
+        MetadataView view = state.confirmed();
+        String refusal = RestoreRules.refusal(view.settings(), view.vshardMoves(), next);
+        if (refusal != null) {
+            throw new Failed(refusal);
+        }
+        boolean begins = next.stage() == Stage.CLOSING;
+        if (view.version() >= ClusterVersion.V4) {
+            long index = commit(new RestoreStep(next));
+            return begins ? new RestoreState(next.name(), index, next.stage()) : next;
+        }
+        // older versions store the stage without checking it
+        RestoreState numbered =
+                begins ? new RestoreState(next.name(), view.index() + 1, next.stage()) : next;
+        commit(numbered.stored());
+        return numbered;
+    }
+
+    private long commit(MetadataEntry entry) {
+        return switch (zero.propose(entry)) {
+            case Outcome.Applied applied -> applied.at().index();
+            case Outcome.Rejected refused -> throw new Failed(refused.sentence());
+            case Outcome.Unknown(String why) ->
+                    throw new Failed(
+                            "the metadata (group 0) does not answer, so repeat the command: "
+                                    + why);
+        };
     }
 
     /// Loads a vShard, unless it was loaded before the restore was interrupted.
@@ -90,22 +164,17 @@ public final class StateRestore {
     /// @throws Failed if its group does not answer
     public void load(long number, VShardId vshard, Iterable<Bytes> pieces, long stampMicros) {
         if (isLoading(number, vshard)) {
-            load(number, vshard, 0, pieces);
-            activate(number, vshard, stampMicros);
+            send(number, vshard, 0, pieces);
+            require(new ShardChange.Activate(vshard, number, stampMicros));
         }
     }
 
-    /// Whether a vShard still receives the backup; false after [#activate].
+    /// Whether a vShard still receives the backup; false after [#activate]. The first call removes
+    /// what deleted keys have left in it.
     ///
     /// @throws Failed if its group does not answer
     public boolean isLoading(long number, VShardId vshard) {
-        GroupId group = owner(vshard);
-        long endNanos = scheduler.nanos() + LOADING.toNanos();
-        boolean isLoading = changes.one(group, new ShardChange.Restore(vshard, number), endNanos);
-        if (!isLoading) {
-            requireInTime(group, vshard, endNanos);
-        }
-        return isLoading;
+        return isDone(new ShardChange.Receive(vshard, number, LOADING));
     }
 
     /// Loads a part of a vShard. After an interruption the same pieces must be loaded again, in the
@@ -115,11 +184,17 @@ public final class StateRestore {
     /// @return the number with these
     /// @throws Failed if its group does not answer
     public long load(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
-        GroupId group = owner(vshard);
+        if (before == 0) {
+            require(new ShardChange.Receive(vshard, number, LOADING));
+        }
+        return send(number, vshard, before, pieces);
+    }
+
+    private long send(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
         long count = before;
         for (Bytes piece : pieces) {
             count++;
-            send(group, new ShardChange.Load(vshard, number, 1, count, piece, List.of()));
+            require(new ShardChange.Load(vshard, number, LOADING, count, piece, List.of()));
         }
         return count;
     }
@@ -129,39 +204,58 @@ public final class StateRestore {
     /// @param stampMicros as for [#load]
     /// @throws Failed if its group does not answer
     public void activate(long number, VShardId vshard, long stampMicros) {
-        send(owner(vshard), new ShardChange.Activate(vshard, number, stampMicros));
-    }
-
-    private GroupId owner(VShardId vshard) {
-        return WholeState.owners(zero.view()).get(vshard.value());
+        require(new ShardChange.Activate(vshard, number, stampMicros));
     }
 
     /// Ends the restore after all vShards were loaded.
+    ///
+    /// @param number from [#begin]
+    /// @throws Failed if it was cancelled
+    public void end(String name, long number) {
+        enter(new RestoreState(name.replace(' ', '_'), number, Stage.DONE));
+    }
+
+    /// Ends the incomplete restore. Unlike [#end(String, long)], it does not notice a cancellation
+    /// that is complete.
     public void end() {
-        String restored = zero.view().settings().getOrDefault(RESTORING, "");
-        Outcomes.applied(zero.propose(new SetClusterSetting(RESTORED, restored)));
-        set("");
+        RestoreState restore = RestoreState.in(state.confirmed().settings());
+        if (restore != null) {
+            end(restore.name(), restore.number());
+        }
     }
 
     /// Names the restore that is incomplete and the last one; changes with each restore.
     public String last() {
         var settings = zero.view().settings();
-        return settings.getOrDefault(RESTORING, "") + '/' + settings.getOrDefault(RESTORED, "");
+        return settings.getOrDefault(RestoreState.INCOMPLETE, "")
+                + '/'
+                + settings.getOrDefault(RestoreState.LAST, "");
     }
 
-    private void send(GroupId group, ShardChange change) {
-        long endNanos = scheduler.nanos() + LOADING.toNanos();
-        if (!changes.one(group, change, endNanos)) {
-            requireInTime(group, change.vshard(), endNanos);
-            throw new Failed(group + " refuses data of " + change.vshard());
-        }
-    }
-
-    private void requireInTime(GroupId group, VShardId vshard, long endNanos) {
-        if (scheduler.nanos() - endNanos >= 0) {
+    private void require(ShardChange change) {
+        if (!isDone(change)) {
             throw new Failed(
-                    "%s does not answer, so %s is not restored yet: repeat the command"
-                            .formatted(group, vshard));
+                    change.vshard()
+                            + " takes no more data: the restore was cancelled, or another node has"
+                            + " continued it");
         }
+    }
+
+    private boolean isDone(ShardChange change) {
+        return send(List.of(change.vshard()), _ -> change).getFirst() == ShardAnswer.DONE;
+    }
+
+    /// Sends a step to the owners of vShards. After a move they refuse it, since their epoch is
+    /// higher.
+    private List<ShardAnswer> send(List<VShardId> some, Function<VShardId, ShardChange> step) {
+        RoutingTable routing = zero.view().routing();
+        List<ForGroup> steps =
+                some.stream()
+                        .map(vshard ->
+                                new ForGroup(
+                                        Objects.requireNonNull(routing.groupOf(vshard)),
+                                        step.apply(vshard)))
+                        .toList();
+        return changes.decided(steps, STEP, ", so the restore is incomplete: repeat the command");
     }
 }

@@ -1,15 +1,21 @@
 package dev.quorate.node;
 
-import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -17,6 +23,8 @@ import java.util.function.Function;
 /// threads. Thread-safe.
 public final class WholeState {
     private static final Duration REQUEST = Duration.ofSeconds(2);
+    private static final String UNAVAILABLE =
+            ", and all groups are needed: see `quorate health`, and try again";
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
@@ -49,41 +57,90 @@ public final class WholeState {
     /// What the action reads is one consistent state: if it contains a write, it contains all that
     /// were answered before that one was sent.
     ///
+    /// vShards may be moving; none is handed over meanwhile.
+    ///
     /// @param limit when the groups accept writes again in any case
     /// @param action gets the group of each vShard
     /// @throws Failed if a group did not refuse writes for the whole time: the result is worthless,
     ///   and all can be tried again
     public <T> T atOneMoment(Duration limit, Function<List<GroupId>, T> action) {
         MetadataView before = confirmed();
-        List<GroupId> owners = owners(before);
+        requireNoRestore(before, before);
+        Set<GroupId> groups = new TreeSet<>(locate(before));
         long number = scheduler.randomId();
+        // ends a pause that never began: if a group is down, the others are not paused in vain
+        changes.decided(pauses(groups, number, 0), REQUEST, UNAVAILABLE);
         long untilMicros = zero.nowMicros() + TimeUnit.NANOSECONDS.toMicros(limit.toNanos());
         long endNanos = scheduler.nanos() + limit.toNanos();
-        boolean isPaused = pause(before, number, untilMicros, endNanos);
         boolean wasPaused;
         T result;
         try {
-            result = isPaused ? action.apply(owners) : null;
+            result =
+                    areDone(pauses(groups, number, untilMicros), endNanos)
+                            ? action.apply(ownersAmong(groups))
+                            : null;
         } finally {
-            wasPaused = pause(before, number, 0, endNanos);
+            wasPaused = areDone(pauses(groups, number, 0), endNanos);
         }
         if (result == null || !wasPaused) {
             throw new Failed("the groups could not all be stopped for " + limit + "; try again");
         }
-        if (!owners(confirmed()).equals(owners)) {
-            throw new Failed("vShards have moved meanwhile; try again");
-        }
+        requireNoRestore(before, confirmed());
         return result;
     }
 
-    private boolean pause(MetadataView view, long number, long untilMicros, long endNanos) {
-        List<ForGroup> pauses = new ArrayList<>();
-        for (GroupInfo info : view.routing().groups()) {
-            if (!info.id().equals(GroupId.METADATA)) {
-                pauses.add(new ForGroup(info.id(), new ShardChange.Pause(number, untilMicros)));
+    private static List<ForGroup> pauses(Set<GroupId> groups, long number, long untilMicros) {
+        return groups.stream()
+                .map(group -> new ForGroup(group, new ShardChange.Pause(number, untilMicros)))
+                .toList();
+    }
+
+    private boolean areDone(List<ForGroup> steps, long endNanos) {
+        return changes.all(steps, endNanos).stream().allMatch(ShardAnswer.DONE::equals);
+    }
+
+    private static void requireNoRestore(MetadataView before, MetadataView now) {
+        RestoreState restore = RestoreState.in(now.settings());
+        if (restore != null) {
+            throw new Failed(restore.refusal());
+        }
+        if (!Objects.equals(
+                before.settings().get(RestoreState.LAST), now.settings().get(RestoreState.LAST))) {
+            throw new Failed("a backup was restored meanwhile; try again");
+        }
+    }
+
+    /// The group of each vShard, while these groups are paused and so hand nothing over.
+    private List<GroupId> ownersAmong(Set<GroupId> paused) {
+        List<GroupId> owners = locate(confirmed());
+        if (!paused.containsAll(owners)) {
+            throw new Failed("vShards have moved meanwhile; try again");
+        }
+        return owners;
+    }
+
+    /// The group that has each vShard. Group 0 learns of a hand-over only later, so the sources of
+    /// moves are asked.
+    private List<GroupId> locate(MetadataView view) {
+        List<VShardMoves.Row> moves = view.vshardMoves().rows();
+        if (!moves.isEmpty() && view.version() < ClusterVersion.V4) {
+            throw new Failed("vShards are moving between groups; try again when they have arrived");
+        }
+        List<ForGroup> questions =
+                moves.stream()
+                        .map(move ->
+                                new ForGroup(
+                                        move.source(),
+                                        new ShardChange.Locate(move.vshard(), move.epoch())))
+                        .toList();
+        List<ShardAnswer> answers = changes.decided(questions, REQUEST, UNAVAILABLE);
+        List<GroupId> owners = owners(view);
+        for (int i = 0; i < moves.size(); i++) {
+            if (answers.get(i) == ShardAnswer.REFUSED) {
+                owners.set(moves.get(i).vshard().value(), moves.get(i).target());
             }
         }
-        return changes.all(pauses, endNanos);
+        return owners;
     }
 
     /// The current metadata.
@@ -98,11 +155,8 @@ public final class WholeState {
         return view;
     }
 
-    /// The group of each vShard.
+    /// The group of each vShard according to group 0.
     static List<GroupId> owners(MetadataView view) {
-        if (!view.vshardMoves().rows().isEmpty()) {
-            throw new Failed("vShards are moving between groups; try again when they have arrived");
-        }
         List<GroupId> owners = new ArrayList<>();
         for (int vshard = 0; vshard < VShardId.COUNT; vshard++) {
             GroupId owner = view.routing().groupOf(new VShardId(vshard));

@@ -14,8 +14,7 @@ public sealed interface ExportRequest {
     /// Number of the export, chosen by the caller.
     long number();
 
-    /// Keeps the present state until the export ends; ends the group's previous one. The answer is
-    /// an [Opened].
+    /// Keeps the present state until the export ends. The answer is an [Opened].
     record Open(long number) implements ExportRequest {}
 
     /// Reads rows of a vShard. The answer is a [Page].

@@ -19,6 +19,15 @@ import java.util.Set;
 final class KeyCopy implements Copy, RowObserver {
     private static final int ROWS_MAX = 10_000;
 
+    /// Memory for the names of changed rows; beyond it they are sent first, and writers are paused.
+    private static final long CHANGED_BYTES_MAX = 8 << 20;
+
+    /// Memory of a changed row beside its name.
+    private static final int ROW_BYTES = 96;
+
+    /// Pieces in a row that may fail to shrink the changes by a tenth before the copy is behind.
+    private static final int SLOW_PIECES_MAX = 16;
+
     private final VShardId vshard;
     private final Engine engine;
     private final Rows rows;
@@ -28,6 +37,10 @@ final class KeyCopy implements Copy, RowObserver {
     // the kind of rows that is being read, and the first row that was not; all were read at the end
     private int kind;
     private Bytes next;
+
+    private long changedBytes;
+    private long goalBytes = Long.MAX_VALUE;
+    private int slowPieces;
 
     KeyCopy(VShardId vshard, Engine engine, Rows rows, Keyspace keys) {
         this.vshard = vshard;
@@ -44,9 +57,17 @@ final class KeyCopy implements Copy, RowObserver {
 
     @Override
     public void changed(Bytes row, Optional<Bytes> value) {
-        if (Rows.shardOf(row) == vshard.value()) {
-            changed.add(row);
+        // a row that was not read yet will be read with its new value
+        if (Rows.shardOf(row) == vshard.value()
+                && (isRead() || Bytes.compareUnsigned(row, next) < 0)
+                && changed.add(row)) {
+            changedBytes += ROW_BYTES + row.length();
         }
+    }
+
+    @Override
+    public boolean isBehind() {
+        return changedBytes > CHANGED_BYTES_MAX || slowPieces >= SLOW_PIECES_MAX;
     }
 
     private boolean isRead() {
@@ -56,13 +77,13 @@ final class KeyCopy implements Copy, RowObserver {
     @Override
     public Piece next(int bytesMax) {
         BytesWriter out = new BytesWriter();
-        while (!isRead() && read(bytesMax, out)) {
+        while (!isRead() && changedBytes <= CHANGED_BYTES_MAX / 2 && read(bytesMax, out)) {
             kind++;
             next = isRead() ? Bytes.EMPTY : start(kind);
         }
         List<Bytes> sent = new ArrayList<>();
         for (Bytes row : changed) {
-            if (!isRead() || out.length() >= bytesMax) {
+            if (out.length() >= bytesMax) {
                 break;
             }
             Bytes value = engine.get(row);
@@ -71,8 +92,18 @@ final class KeyCopy implements Copy, RowObserver {
                 out.bytes(value);
             }
             sent.add(row);
+            changedBytes -= ROW_BYTES + row.length();
         }
         sent.forEach(changed::remove);
+        if (!isRead() && changedBytes <= CHANGED_BYTES_MAX / 2) {
+            goalBytes = Long.MAX_VALUE;
+            slowPieces = 0;
+        } else if (changedBytes <= goalBytes && slowPieces < SLOW_PIECES_MAX) {
+            goalBytes = changedBytes * 9 / 10;
+            slowPieces = 0;
+        } else {
+            slowPieces++;
+        }
         return new Piece(out.finish(), isRead() && changed.isEmpty());
     }
 

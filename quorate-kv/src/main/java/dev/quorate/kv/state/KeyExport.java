@@ -4,12 +4,17 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The export of a group's keys for a backup, and the recording of later changes; at most one of
-/// each at a time. One lane owns it.
+/// The export of a group's keys for a backup, and the recording of later changes; one recording and
+/// a few exports at a time. One lane owns it.
 final class KeyExport implements AutoCloseable {
+    /// Exports that are kept, so that backups on different nodes do not end each other.
+    private static final int EXPORTS_MAX = 4;
+
     private static final long IDLE_MICROS = TimeUnit.MINUTES.toMicros(10);
 
     /// Memory for all recordings of this node, whatever the archiving node requests.
@@ -17,20 +22,20 @@ final class KeyExport implements AutoCloseable {
 
     private final EngineReference engineReference;
     private final Engine engine;
-    private @Nullable Frozen frozen;
+    private final LinkedHashMap<Long, Frozen> exports = new LinkedHashMap<>();
     private @Nullable ChangeRecording recording;
     private long recordingUsedMicros;
 
     /// A kept state.
     private static final class Frozen implements AutoCloseable {
-        private final long number;
+        private final Status status;
         private final EngineReference engineReference;
         private final Engine.View view;
         private final Rows rows;
         private long usedMicros;
 
-        Frozen(long number, EngineReference engineReference, Engine.View view, Rows rows) {
-            this.number = number;
+        Frozen(Status status, EngineReference engineReference, Engine.View view, Rows rows) {
+            this.status = status;
             this.engineReference = engineReference;
             this.view = view;
             this.rows = rows;
@@ -77,22 +82,29 @@ final class KeyExport implements AutoCloseable {
                         yield open.read(from, bytesMax).encode();
                     }
                     case ExportRequest.Open(long number) -> {
-                        close();
-                        Engine.View view = engine.view();
-                        frozen = new Frozen(number, engineReference.another(), view, rows);
-                        yield new ExportRequest.Opened(status.keys(), status.stampMicros())
+                        // a request that was sent twice must not replace the state by a later one
+                        Frozen open = exports.get(number);
+                        if (open == null) {
+                            Engine.View view = engine.view();
+                            open = new Frozen(status, engineReference.another(), view, rows);
+                            exports.put(number, open);
+                        }
+                        if (exports.size() > EXPORTS_MAX) {
+                            exports.pollFirstEntry().getValue().close();
+                        }
+                        yield new ExportRequest.Opened(
+                                        open.status.keys(), open.status.stampMicros())
                                 .encode();
                     }
                     case ExportRequest.Read read -> {
-                        Frozen open = frozen;
-                        yield (open == null || open.number != read.number()
-                                        ? ExportRequest.Page.UNKNOWN
-                                        : page(open, read))
+                        Frozen open = exports.get(read.number());
+                        yield (open == null ? ExportRequest.Page.UNKNOWN : page(open, read))
                                 .encode();
                     }
                     case ExportRequest.End(long number) -> {
-                        if (frozen != null && frozen.number == number) {
-                            close();
+                        Frozen ended = exports.remove(number);
+                        if (ended != null) {
+                            ended.close();
                         }
                         if (recording != null && recording.number() == number) {
                             endRecording(keys);
@@ -100,6 +112,7 @@ final class KeyExport implements AutoCloseable {
                         yield Bytes.EMPTY;
                     }
                 };
+        Frozen frozen = exports.get(request.number());
         if (frozen != null) {
             frozen.usedMicros = nowMicros;
         }
@@ -126,8 +139,12 @@ final class KeyExport implements AutoCloseable {
         if (recording != null && nowMicros - recordingUsedMicros > IDLE_MICROS) {
             endRecording(keys);
         }
-        if (frozen != null && nowMicros - frozen.usedMicros > IDLE_MICROS) {
-            close();
+        for (Iterator<Frozen> all = exports.values().iterator(); all.hasNext(); ) {
+            Frozen frozen = all.next();
+            if (nowMicros - frozen.usedMicros > IDLE_MICROS) {
+                frozen.close();
+                all.remove();
+            }
         }
     }
 
@@ -162,9 +179,7 @@ final class KeyExport implements AutoCloseable {
 
     @Override
     public void close() {
-        if (frozen != null) {
-            frozen.close();
-            frozen = null;
-        }
+        exports.values().forEach(Frozen::close);
+        exports.clear();
     }
 }

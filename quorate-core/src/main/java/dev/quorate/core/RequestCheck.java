@@ -76,9 +76,8 @@ final class RequestCheck {
             return MetadataCodec.versionOf(MetadataCodec.decode(content.payload()));
         }
         if (content.kind() == Kind.SESSION_WRITE && ShardChange.isOne(content.payload())) {
-            return LoadParts.isPart(ShardChange.decode(content.payload()))
-                    ? ClusterVersion.V4
-                    : ShardChange.VERSION;
+            ShardChange change = ShardChange.decode(content.payload());
+            return LoadParts.isPart(change) ? ClusterVersion.V4 : change.since();
         }
         return versionOf.applyAsInt(
                 content.kind() == Kind.SESSION_WRITE

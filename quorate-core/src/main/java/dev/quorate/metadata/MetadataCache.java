@@ -129,6 +129,7 @@ public final class MetadataCache {
                     MigrationChange.Checkpoint _,
                     VShardMove _,
                     GroupMerge _,
+                    RestoreStep _,
                     Decision _,
                     CaTrustChange _,
                     JoinTokenTransition _,

@@ -4,15 +4,16 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.server.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
@@ -40,15 +41,14 @@ final class DirectAccess implements Cluster, Shards {
     private final RespChannel channel =
             new RespChannel(RespChannel.listener(this, ListenerRole.PLAIN));
     private UnaryOperator<Bytes> queries = UnaryOperator.identity();
-    private int version = ClusterVersion.LATEST;
+
     private Bytes written = Bytes.EMPTY;
 
-    /// The command that a node proposes for a write, in a cluster of this version.
-    Bytes encode(RedisCall write, int clusterVersion) {
-        version = clusterVersion;
+    /// The command that a node proposes for a write.
+    KvWrite encode(RedisCall write) {
         channel.send(List.of(write));
         channel.receive();
-        return written;
+        return WriteCodec.decode(written);
     }
 
     /// The replies of a machine to reads at this log time.
@@ -94,11 +94,6 @@ final class DirectAccess implements Cluster, Shards {
     @Override
     public ClusterView view() {
         return VIEW;
-    }
-
-    @Override
-    public int version() {
-        return version;
     }
 
     @Override

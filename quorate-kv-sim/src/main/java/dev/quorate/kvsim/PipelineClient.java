@@ -15,7 +15,7 @@ final class PipelineClient {
     private final SimStore store;
     private final ListenerRole role;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final int[] order = new int[CommandMix.VSHARDS.size()];
+    private final StoreOracle.Order order = new StoreOracle.Order();
     private @Nullable StoreProcess process;
     private @Nullable RespChannel channel;
     private boolean wasRefused;
@@ -71,7 +71,12 @@ final class PipelineClient {
             store.cluster.event(next.sent().call.commands() + " replies " + reply);
             boolean isExecuted = store.oracle.replied(next.sent(), reply, order);
             wasRefused |= !isExecuted;
-            store.count(isExecuted ? "calls" : "failed calls");
+            if (isExecuted) {
+                store.count("calls");
+            } else if (store.isCalm && role == ListenerRole.PLAIN) {
+                throw store.cluster.unsafe(
+                        "without any fault, " + next.sent().call + " replies " + reply);
+            }
             next.ended().accept(isExecuted);
         }
     }

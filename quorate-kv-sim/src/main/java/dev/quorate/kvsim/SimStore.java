@@ -1,8 +1,8 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeEffect;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.server.ListenerRole;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
@@ -40,6 +40,9 @@ final class SimStore implements SimApplication {
 
     /// Whether clients hold back new calls, as they do for a restore.
     boolean isQuiet;
+
+    /// Whether the run has no faults.
+    boolean isCalm;
 
     private final TreeMap<NodeId, StoreProcess> processes = new TreeMap<>();
     private final List<PipelineClient> clients = new ArrayList<>(List.of(admin));
@@ -149,7 +152,7 @@ final class SimStore implements SimApplication {
 
     @Override
     public int versionOf(Bytes command) {
-        return WriteCodec.versionOf(command);
+        return DataRequests.versionOf(command);
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
@@ -34,7 +36,7 @@ final class StoreOracle implements StoreMachine.Observer {
     /// A call that was sent.
     static final class Sent {
         final RedisCall call;
-        private final List<Bytes> encodings;
+        private final @Nullable KvWrite write;
 
         /// For each vShard the version that the call must include.
         private final int[] least;
@@ -42,9 +44,9 @@ final class StoreOracle implements StoreMachine.Observer {
         private @Nullable String expected;
         private int version;
 
-        private Sent(RedisCall call, List<Bytes> encodings, int[] least) {
+        private Sent(RedisCall call, @Nullable KvWrite write, int[] least) {
             this.call = call;
-            this.encodings = encodings;
+            this.write = write;
             this.least = least;
         }
     }
@@ -60,6 +62,13 @@ final class StoreOracle implements StoreMachine.Observer {
             change.accept(keys);
             return new ShardHistory.State(keys, stampMicros);
         }
+    }
+
+    /// For each vShard, the versions of a connection's last write and of the latest state that it
+    /// has seen. Consecutive reads run side by side.
+    static final class Order {
+        private final int[] written = new int[CommandMix.VSHARDS.size()];
+        private final int[] seen = new int[CommandMix.VSHARDS.size()];
     }
 
     private record Position(GroupId group, long index, long stampMicros) {}
@@ -81,8 +90,8 @@ final class StoreOracle implements StoreMachine.Observer {
             Stream.generate(ShardHistory::new).limit(CommandMix.VSHARDS.size()).toList();
     private final Map<Position, List<Object>> applied = new HashMap<>();
 
-    /// Writes that may still appear in a log, by their encodings.
-    private final Map<Bytes, Sent> open = new HashMap<>();
+    /// Writes that may still appear in a log.
+    private final Map<KvWrite, Sent> open = new HashMap<>();
 
     private Consumer<Effect> effects = this::extend;
     private int openClears;
@@ -115,25 +124,22 @@ final class StoreOracle implements StoreMachine.Observer {
     /// Registers a call before it is sent; null if an equal write is open, from which it could not
     /// be told apart.
     @Nullable Sent send(RedisCall call) {
-        List<Bytes> encodings =
-                call.kind() != RedisCall.Kind.WRITE
-                        ? List.of()
-                        : IntStream.rangeClosed(firstVersion, ClusterVersion.LATEST)
-                                .mapToObj(version -> direct.encode(call, version))
-                                .toList();
-        if (encodings.stream().anyMatch(open::containsKey)) {
+        KvWrite write = call.kind() == RedisCall.Kind.WRITE ? direct.encode(call) : null;
+        if (open.containsKey(write)) {
             return null;
         }
         boolean isClear = call.kind() == RedisCall.Kind.CLEAR;
         Sent sent =
                 new Sent(
                         call,
-                        encodings,
+                        write,
                         histories.stream()
                                 .mapToInt(history ->
                                         isClear ? history.version() : history.acknowledged)
                                 .toArray());
-        encodings.forEach(encoding -> open.put(encoding, sent));
+        if (write != null) {
+            open.put(write, sent);
+        }
         if (isClear) {
             openClears++;
             clears++;
@@ -162,12 +168,28 @@ final class StoreOracle implements StoreMachine.Observer {
         } else if (row != null && ShardRow.isOne(row)) {
             ownerChanged(group, ShardRow.of(row), command);
         } else if (!command.command().isEmpty()) {
-            written(group, command.command(), command.stampMicros());
+            writesOf(WriteCodec.decode(command.command()), result)
+                    .forEach(write -> written(group, write, command.stampMicros()));
         }
     }
 
-    private void written(GroupId group, Bytes command, long stampMicros) {
-        Sent sent = open.get(command);
+    /// The writes of clients that an entry has executed.
+    private static List<KvWrite> writesOf(KvWrite entry, Bytes result) {
+        if (entry instanceof KvWrite.Batch(List<KvWrite> writes)) {
+            return writes.subList(0, ((Reply.Sequence) ReplyCodec.decode(result)).items().size());
+        }
+        // transactions of clients contain a read
+        if (entry instanceof KvWrite.Transaction batch
+                && batch.steps().stream().allMatch(KvWrite.Step.Change.class::isInstance)) {
+            return batch.steps().stream()
+                    .map(step -> ((KvWrite.Step.Change) step).write())
+                    .toList();
+        }
+        return List.of(entry);
+    }
+
+    private void written(GroupId group, KvWrite write, long stampMicros) {
+        Sent sent = open.get(write);
         if (sent != null) {
             effects.accept(
                     new Effect(
@@ -182,8 +204,8 @@ final class StoreOracle implements StoreMachine.Observer {
             if (mayRunAgain(sent)) {
                 return;
             }
-            sent.encodings.forEach(open::remove);
-        } else if (openClears > 0 && WriteCodec.decode(command) instanceof KvWrite.Clear clear) {
+            open.remove(write);
+        } else if (openClears > 0 && write instanceof KvWrite.Clear clear) {
             for (VShardId vshard : CommandMix.VSHARDS) {
                 if (clear.vshards().next(vshard.value()) == vshard.value()) {
                     effects.accept(
@@ -200,9 +222,7 @@ final class StoreOracle implements StoreMachine.Observer {
             }
         } else {
             throw cluster.unsafe(
-                    group
-                            + " applies a write again, or one that was refused: "
-                            + WriteCodec.decode(command));
+                    group + " applies a write again, or one that was refused: " + write);
         }
     }
 
@@ -242,9 +262,9 @@ final class StoreOracle implements StoreMachine.Observer {
 
     /// Checks a reply.
     ///
-    /// @param order for each vShard the version of the connection's previous call; updated
+    /// @param order of the connection; updated
     /// @return whether the call was executed
-    boolean replied(Sent sent, String reply, int[] order) {
+    boolean replied(Sent sent, String reply, Order order) {
         if (reply.startsWith("-UNKNOWN")) {
             return false;
         }
@@ -270,7 +290,7 @@ final class StoreOracle implements StoreMachine.Observer {
         boolean isClear = sent.call.kind() == RedisCall.Kind.CLEAR;
         boolean hadEffect = isClear ? clears == 1 && clearedSince(sent) > 0 : !mayRunAgain(sent);
         require(!hadEffect, () -> sent.call + " was applied, and replies " + reply + " (rule R21)");
-        sent.encodings.forEach(encoding -> open.remove(encoding, sent));
+        open.remove(sent.write, sent);
         openClears -= isClear ? 1 : 0;
     }
 
@@ -280,14 +300,14 @@ final class StoreOracle implements StoreMachine.Observer {
                 .count();
     }
 
-    private void executed(Sent sent, String reply, int[] order) {
+    private void executed(Sent sent, String reply, Order order) {
         int v = sent.call.vshard().value();
         ShardHistory history = histories.get(v);
-        int least = Math.max(sent.least[v], order[v]);
+        int least = Math.max(sent.least[v], order.written[v]);
         if (sent.call.kind() == RedisCall.Kind.READ) {
-            order[v] = history.find(sent.call, reply, least, nowMicros());
+            sent.version = history.find(sent.call, reply, least, nowMicros());
             require(
-                    order[v] >= 0,
+                    sent.version >= 0,
                     () ->
                             "%s reads %s, but the model has %s"
                                     .formatted(
@@ -306,12 +326,13 @@ final class StoreOracle implements StoreMachine.Observer {
                             "%s replies %s, but the model %s"
                                     .formatted(sent.call, reply, sent.expected));
             require(
-                    sent.version > least,
+                    sent.version > Math.max(least, order.seen[v]),
                     () -> sent.call + " took effect before an earlier command of its pipeline");
-            sent.encodings.forEach(encoding -> open.remove(encoding, sent));
-            order[v] = sent.version;
+            open.remove(sent.write, sent);
+            order.written[v] = sent.version;
         }
-        history.acknowledged = Math.max(history.acknowledged, order[v]);
+        order.seen[v] = Math.max(order.seen[v], sent.version);
+        history.acknowledged = Math.max(history.acknowledged, sent.version);
     }
 
     /// Each vShard counts once, as it was at some moment of the call; expired keys may count.
@@ -328,7 +349,8 @@ final class StoreOracle implements StoreMachine.Observer {
             most += states.stream().mapToInt(state -> state.keys().size()).max().orElseThrow();
         }
         int count = reply.startsWith(":") ? Integer.parseInt(reply.substring(1)) : -1;
-        if (count < least || count > most) {
+        // before version 4 both copies of a moving vShard count
+        if (firstVersion >= ClusterVersion.V4 && (count < least || count > most)) {
             throw cluster.unsafe(
                     "DBSIZE replies %s for %d to %d keys".formatted(reply, least, most));
         }

@@ -97,7 +97,7 @@ public enum StoreScenario implements ApplicationScenario {
 
     private void startLoad(SimStore store, BackupOperator backups) {
         Prng random = store.random;
-        boolean hasFaults = this != STORE_CALM;
+        store.isCalm = this == STORE_CALM;
         store.startClients();
         store.repeat(
                 Duration.ofMillis(random.pick(List.of(80, 250, 1_000))),
@@ -105,7 +105,7 @@ public enum StoreScenario implements ApplicationScenario {
         if (random.nextBoolean()) {
             store.repeat(Duration.ofMillis(600), backups::act);
         }
-        if (hasFaults && random.nextBoolean()) {
+        if (!store.isCalm && random.nextBoolean()) {
             store.lateSteps.start();
         }
     }

@@ -23,9 +23,15 @@ final class LocalShards implements Shards {
     private final RequestGateway gateway;
     private final ViewTracker view;
     private final LoadMeter load;
+    private final boolean retries;
 
     /// @param load counts the answers
     LocalShards(RequestGateway gateway, ViewTracker view, LoadMeter load) {
+        this(gateway, view, load, /* retries= */ true);
+    }
+
+    private LocalShards(RequestGateway gateway, ViewTracker view, LoadMeter load, boolean retries) {
+        this.retries = retries;
         this.gateway = gateway;
         this.view = view;
         this.load = load;
@@ -81,6 +87,11 @@ final class LocalShards implements Shards {
     }
 
     @Override
+    public Shards withoutRetries() {
+        return new LocalShards(gateway, view, load, /* retries= */ false);
+    }
+
+    @Override
     public boolean isOpen() {
         return gateway.isOpen();
     }
@@ -91,7 +102,7 @@ final class LocalShards implements Shards {
         return GivingUp.on(
                 sent,
                 sent.thenCompose(outcome -> {
-                    if (isMoving(outcome)) {
+                    if (retries && isMoving(outcome)) {
                         return again(endNanos, request, outcome);
                     }
                     if (outcome instanceof Outcome.Applied) {

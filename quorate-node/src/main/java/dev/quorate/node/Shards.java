@@ -55,6 +55,13 @@ public interface Shards {
         return 0;
     }
 
+    /// The same shards for a caller that retries requests itself: those for a vShard that is moving
+    /// or paused are rejected at once. Otherwise each is retried until its deadline, so concurrent
+    /// writes have no order.
+    default Shards withoutRetries() {
+        return this;
+    }
+
     /// Whether requests are accepted: false once the node stops.
     boolean isOpen();
 

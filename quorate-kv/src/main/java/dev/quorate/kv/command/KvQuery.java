@@ -37,6 +37,13 @@ public sealed interface KvQuery {
     /// Number of keys in the group, including expired ones that were not removed yet.
     record Size() implements KvQuery {}
 
+    /// Like [Size], for those of the vShards that the group owns; from cluster version 4 on. The
+    /// reply is the number and the set of the counted vShards.
+    ///
+    /// @param isAll whether they include all that the group has owned since the founding, so that
+    ///   only the keys of vShards that have moved need to be visited
+    record Count(VShardSet vshards, boolean isAll) implements KvQuery {}
+
     /// HGET, HMGET, HEXISTS, HSTRLEN.
     record Fields(Bytes key, List<Bytes> names, FieldForm form) implements KvQuery {
         public Fields {

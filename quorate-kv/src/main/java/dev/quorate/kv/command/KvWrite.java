@@ -156,4 +156,13 @@ public sealed interface KvWrite {
         /// Reads a key.
         record Ask(KvQuery query) implements Step {}
     }
+
+    /// Pipelined writes of one connection to one slot, from cluster version 4 on. They are executed
+    /// in order, each with the result that it would have alone, until the limits of an entry are
+    /// near. The reply has the encoded reply of each executed write, at least one.
+    record Batch(List<KvWrite> writes) implements KvWrite {
+        public Batch {
+            writes = List.copyOf(writes);
+        }
+    }
 }

@@ -38,6 +38,7 @@ public final class QueryCodec {
     private static final int CALL = 17;
     private static final int MESSAGES = 18;
     private static final int EVENTS = 19;
+    private static final int COUNT = 20;
 
     /// In the order of their encoded numbers: append only.
     private static final List<Form> FORMS =
@@ -63,6 +64,8 @@ public final class QueryCodec {
             case KvQuery.Type(Bytes key) -> out.u8(TYPE).bytes(key);
             case ExpiryOf(Bytes key, Form form) -> out.u8(EXPIRY_OF).bytes(key).choice(FORMS, form);
             case Size() -> out.u8(SIZE);
+            case KvQuery.Count(VShardSet vshards, boolean isAll) ->
+                    out.u8(COUNT).bytes(vshards.bits()).u8(isAll ? 1 : 0);
             case KvQuery.Page(
                             VShardSet vshards,
                             Bytes from,
@@ -113,6 +116,7 @@ public final class QueryCodec {
                     case TYPE -> new KvQuery.Type(in.bytes());
                     case EXPIRY_OF -> new ExpiryOf(in.bytes(), in.choice(FORMS));
                     case SIZE -> new Size();
+                    case COUNT -> new KvQuery.Count(vshards(in), in.below(2) == 1);
                     case CALL -> new KvQuery.Call(DataCall.read(in));
                     case RUN_SCRIPT -> new KvQuery.RunScript(ScriptCall.read(in));
                     case PAGE ->

@@ -25,8 +25,48 @@ public sealed interface Reply {
     /// A short status.
     record Simple(String text) implements Reply {}
 
-    /// An error; `text` begins with its upper-case code.
-    record Failure(String text) implements Reply {}
+    /// An error of any origin.
+    sealed interface AnyError extends Reply {
+        /// The message, which begins with its upper-case code.
+        String text();
+    }
+
+    /// An error that is the result of a command, whatever its text: scripts choose their own.
+    record Failure(String text) implements AnyError {}
+
+    /// The cluster has not delivered a result. Only this type leads to retries; no state machine
+    /// returns it.
+    record Unserved(Cause cause, String text) implements AnyError {
+        /// Why there is no result.
+        public enum Cause {
+            /// Not executed: the client must ask another node.
+            REDIRECTED,
+
+            /// Not executed: the vShard is moving, or paused for a backup or restore.
+            PAUSED,
+
+            /// Not executed: there is no leader, or no room for the request.
+            UNAVAILABLE,
+
+            /// Perhaps executed.
+            UNKNOWN
+        }
+
+        /// Whether the node may send the command again.
+        public boolean isTemporary() {
+            return cause == Cause.PAUSED || cause == Cause.UNAVAILABLE;
+        }
+
+        /// The error that no client retries (rule R21).
+        public static Unserved unknown(String detail) {
+            return new Unserved(Cause.UNKNOWN, "UNKNOWN " + detail);
+        }
+    }
+
+    /// Whether this is an [Unserved] with that cause.
+    default boolean is(Unserved.Cause cause) {
+        return this instanceof Unserved unserved && unserved.cause() == cause;
+    }
 
     /// A number.
     record Int(long value) implements Reply {}
@@ -118,7 +158,7 @@ public sealed interface Reply {
         return switch (reply) {
             case Nil _, NoSequence _, Int _, Real _ -> HEADER_BYTES;
             case Simple(String text) -> HEADER_BYTES + text.length();
-            case Failure(String text) -> HEADER_BYTES + text.length();
+            case AnyError error -> HEADER_BYTES + error.text().length();
             case Bulk(Bytes value) -> HEADER_BYTES + value.length();
             case Sequence(List<Reply> items) -> sizeBytes(items);
             case Dictionary(List<Reply> items) -> sizeBytes(items);

@@ -47,7 +47,7 @@ public final class ReplyCodec {
             case Reply.Nil() -> out.u8(NIL);
             case Reply.NoSequence() -> out.u8(NO_SEQUENCE);
             case Reply.Simple(String text) -> out.u8(SIMPLE).bytes(Bytes.utf8(text));
-            case Reply.Failure(String text) -> out.u8(ERROR).bytes(Bytes.utf8(text));
+            case Reply.AnyError error -> out.u8(ERROR).bytes(Bytes.utf8(error.text()));
             case Reply.Int(long value) -> out.u8(NUMBER).i64(value);
             case Reply.Bulk(Bytes value) -> out.u8(BULK).bytes(value);
             case Reply.Sequence(List<Reply> items) -> write(SEQUENCE, items, out);

@@ -33,8 +33,13 @@ public record VShardSet(Bytes bits) {
 
     /// The vShards from `vshard` on.
     public VShardSet from(int vshard) {
-        BitSet rest = BitSet.valueOf(bits.toByteArray());
+        BitSet rest = toBitSet();
         rest.clear(0, vshard);
         return of(rest);
+    }
+
+    /// A copy that can be changed.
+    public BitSet toBitSet() {
+        return BitSet.valueOf(bits.toByteArray());
     }
 }

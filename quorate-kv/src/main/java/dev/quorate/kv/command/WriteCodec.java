@@ -53,6 +53,7 @@ public final class WriteCodec {
 
     // since cluster version 3
     private static final int RUN_SCRIPT_WITH_SELECTORS = 19;
+    private static final int BATCH = 20;
 
     /// Result of [#versionOf] for writes that this build does not support.
     public static final int UNKNOWN = Integer.MAX_VALUE;
@@ -133,6 +134,8 @@ public final class WriteCodec {
                     out.u8(HASH_DELETE).bytes(key).list(names);
             case KvWrite.HashIncrement(Bytes key, Bytes name, long delta) ->
                     out.u8(HASH_INCREMENT).bytes(key).bytes(name).i64(delta);
+            case KvWrite.Batch(List<KvWrite> writes) ->
+                    out.u8(BATCH).list(writes.stream().map(WriteCodec::encode).toList());
             case KvWrite.Transaction(List<Watched> watched, List<Step> steps) -> {
                 out.u8(TRANSACTION).i32(watched.size());
                 watched.forEach(seen -> out.list(seen.keys()).bytes(seen.fingerprint()));
@@ -174,6 +177,9 @@ public final class WriteCodec {
     }
 
     private static int versionOfOpcode(int opcode, Bytes encoded) {
+        if (opcode == BATCH && encoded.at(0) == VERSIONED) {
+            return ClusterVersion.V4;
+        }
         if (opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
             return UNKNOWN;
         }
@@ -203,6 +209,16 @@ public final class WriteCodec {
         }
     }
 
+    private static KvWrite.Batch batch(List<Bytes> writes) {
+        if (writes.isEmpty()
+                || writes.stream()
+                        .anyMatch(one ->
+                                one.length() < 2 || one.at(0) != VERSION || one.at(1) == BATCH)) {
+            throw new MalformedBytes("an empty or nested batch");
+        }
+        return new KvWrite.Batch(writes.stream().map(WriteCodec::decode).toList());
+    }
+
     private static KvWrite.Transaction transaction(BytesReader in) {
         List<Watched> watched = new ArrayList<>();
         for (int left = in.count(8); left > 0; left--) {
@@ -215,7 +231,9 @@ public final class WriteCodec {
             boolean isNested =
                     step.length() > 1
                             && kind == 1
-                            && (step.at(0) != VERSION || step.at(1) == TRANSACTION);
+                            && (step.at(0) != VERSION
+                                    || step.at(1) == TRANSACTION
+                                    || step.at(1) == BATCH);
             if (isNested || kind < 1 || kind > 2) {
                 throw new MalformedBytes("a step of kind " + kind);
             }
@@ -268,6 +286,7 @@ public final class WriteCodec {
                             in.choice(BOUNDS));
             case PERSIST -> new Persist(in.bytes());
             case TRANSACTION -> transaction(in);
+            case BATCH -> batch(in.list());
             case SET_IF ->
                     new KvWrite.SetIf(
                             in.bytes(),
@@ -327,7 +346,10 @@ public final class WriteCodec {
     /// Whether a write may contain a [DataCall]. Cheaper than decoding it.
     public static boolean namesCommands(Bytes encoded) {
         int at = !encoded.isEmpty() && encoded.at(0) == VERSIONED ? 2 : 1;
-        return encoded.length() > at && (encoded.at(at) == CALL || encoded.at(at) == TRANSACTION);
+        return encoded.length() > at
+                && (encoded.at(at) == CALL
+                        || encoded.at(at) == TRANSACTION
+                        || encoded.at(at) == BATCH);
     }
 
     /// Header and opcode of a write that is [#UNKNOWN], for a message.

@@ -1,5 +1,6 @@
 package dev.quorate.kv.request;
 
+import dev.quorate.kv.command.Reply;
 import org.jspecify.annotations.Nullable;
 
 /// The request is invalid or unsupported: it is answered with this error and has no effect.
@@ -25,6 +26,7 @@ public final class RefusedException extends Exception {
 
     private final transient @Nullable Denial denial;
     private final boolean isLimit;
+    private transient Reply.@Nullable AnyError reply;
 
     private RefusedException(String text) {
         this(text, null, /* isLimit= */ false);
@@ -35,6 +37,18 @@ public final class RefusedException extends Exception {
         super(text, null, false, false);
         this.denial = denial;
         this.isLimit = isLimit;
+    }
+
+    /// A step of the request has this error as its reply.
+    public static RefusedException of(Reply.AnyError error) {
+        RefusedException refused = new RefusedException(error.text());
+        refused.reply = error;
+        return refused;
+    }
+
+    /// The reply to the request.
+    public Reply.AnyError reply() {
+        return reply == null ? new Reply.Failure(String.valueOf(getMessage())) : reply;
     }
 
     /// The user lacks a right.

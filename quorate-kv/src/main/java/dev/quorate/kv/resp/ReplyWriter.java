@@ -16,7 +16,7 @@ public final class ReplyWriter {
             case Reply.Nil() -> text(protocol == Protocol.RESP3 ? "_" : "$-1", out);
             case Reply.NoSequence() -> text(protocol == Protocol.RESP3 ? "_" : "*-1", out);
             case Reply.Simple(String text) -> text("+" + oneLine(text), out);
-            case Reply.Failure(String text) -> text("-" + oneLine(text), out);
+            case Reply.AnyError error -> text("-" + oneLine(error.text()), out);
             case Reply.Int(long value) -> header(':', value, out);
             case Reply.Bulk(Bytes value) -> {
                 header('$', value.length(), out);

@@ -69,10 +69,14 @@ public final class CommandDispatcher {
         this.configCommands = new ConfigCommands(options, clients, listener);
 
         this.serverInfo = new ServerInfo(clients, listener, System.nanoTime());
-        this.route = new ShardRoute(cluster, options, role);
+        this.route = new ShardRoute(cluster, cluster.shards().withoutRetries(), options, role);
         this.pubSubCommands = new PubSubCommands(clients, route);
         this.keyspace = new KeyspaceCommands(this::scope, route, role);
-        this.keyTransfer = new KeyTransfer(route, options.valueBytesMax());
+        // its steps run one after the other, and cannot be retried together
+        this.keyTransfer =
+                new KeyTransfer(
+                        new ShardRoute(cluster, cluster.shards(), options, role),
+                        options.valueBytesMax());
         this.topology = topologyOf(cluster.view(), Map.of());
     }
 
@@ -131,10 +135,14 @@ public final class CommandDispatcher {
 
     /// How long refused commands are repeated. Longer for clients without cluster support, because
     /// they do not repeat commands themselves.
-    long retryNanos() {
+    long retryNanos(Reply.Unserved refusal) {
         Duration time = options.retryTime();
         boolean isLonger = role == ListenerRole.PLAIN && time.isPositive();
-        return time.multipliedBy(isLonger ? PLAIN_RETRY_FACTOR : 1).toNanos();
+        long nanos = time.multipliedBy(isLonger ? PLAIN_RETRY_FACTOR : 1).toNanos();
+        // another node would not help, so the command waits here
+        return refusal.is(Reply.Unserved.Cause.PAUSED)
+                ? Math.max(nanos, options.deadline().toNanos())
+                : nanos;
     }
 
     ListenerRole role() {

@@ -4,7 +4,6 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
 import dev.quorate.node.Scheduler;
-import dev.quorate.types.KeySlot;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -14,11 +13,10 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +37,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Limit of the estimated size of unsent answers, in bytes.
     private static final long WINDOW_BYTES = 16L << 20;
 
-    /// Pauses before refused commands are retried. They double each time, because retries at a
-    /// fixed rate would keep an overloaded node overloaded.
-    private static final long REPEAT_MILLIS_MIN = 25;
-
-    private static final long REPEAT_MILLIS_MAX = 400;
-
     private final CommandDispatcher dispatcher;
     private final Scheduler scheduler;
     private final LiveCounters liveCounters;
@@ -52,7 +44,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ClientMemory memory;
     private final MessageWriter messages;
     private final ArrayDeque<PendingAnswer> pending = new ArrayDeque<>();
-    private final ShardOrder order = new ShardOrder();
+    private final ShardCommands commands;
     private final Completions completions = new Completions();
     private long pendingBytes;
 
@@ -65,8 +57,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// The last answer before the connection is closed; no more requests are read.
     private @Nullable PendingAnswer last;
 
-    private boolean repeating;
-    private long repeatMillis = REPEAT_MILLIS_MIN;
     private boolean ended;
     private @Nullable ChannelHandlerContext context;
     private @Nullable RequestIntake intake;
@@ -77,6 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.scheduler = dispatcher.route().scheduler();
         this.liveCounters = dispatcher.liveCounters();
         this.session = session;
+        this.commands = new ShardCommands(dispatcher, completions::add);
         this.memory = dispatcher.memory();
         this.messages = new MessageWriter(session, memory);
         this.guessBytes = dispatcher.options().valueBytesMax();
@@ -145,27 +136,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         boolean progress = true;
         while (progress && !ended) {
             progress = take();
+            commands.start();
             startExclusive();
             progress |= answer(ctx);
         }
         if (ended) {
             return;
         }
-        if (order.isRefusing() && !repeating) {
-            repeating = true;
-            later(repeatMillis, this::repeat);
-            repeatMillis = Math.min(REPEAT_MILLIS_MAX, 2 * repeatMillis);
-        }
+
         ctx.channel().config().setAutoRead(mayTake());
-    }
-
-    private void later(long millis, Runnable action) {
-        scheduler.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> completions.add(action));
-    }
-
-    private void repeat() {
-        repeating = false;
-        order.repeat();
     }
 
     private boolean mayTake() {
@@ -225,14 +204,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 last = slot;
             }
             case Plan.Exclusive plan -> exclusive = plan;
-            case Plan.OnShard command -> order.enter(new DataCommand(command, slot, null, 0));
-            case Plan.Split split -> {
-                PartialAnswers answers =
-                        new PartialAnswers(split, dispatcher.options().valueBytesMax());
-                for (int part = 0; part < split.parts().size(); part++) {
-                    order.enter(new DataCommand(split.parts().get(part), slot, answers, part));
-                }
-            }
+            case Plan.OnShard command -> commands.add(command, slot, session.isReadOnly());
+            case Plan.Split split -> commands.add(split, slot, session.isReadOnly());
         }
     }
 
@@ -241,87 +214,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         slot.answer(reply);
         last = slot;
         pending.add(slot);
-    }
-
-    /// Command for one vShard: a whole request, or a part of one.
-    private final class DataCommand extends ShardOrder.Command {
-        private final Plan.OnShard plan;
-        private final boolean allowReplica = session.isReadOnly();
-        private final PendingAnswer slot;
-        private final @Nullable PartialAnswers answers;
-        private final int part;
-        private Reply refusal = Reply.NIL;
-
-        /// @param answers null if the command is a whole request
-        DataCommand(
-                Plan.OnShard plan, PendingAnswer slot, @Nullable PartialAnswers answers, int part) {
-            super(
-                    plan.slot() / KeySlot.PER_VSHARD,
-                    plan instanceof Plan.Read ? ShardOrder.Kind.READ : ShardOrder.Kind.WRITE);
-            this.plan = plan;
-            this.slot = slot;
-            this.answers = answers;
-            this.part = part;
-            (plan instanceof Plan.Read ? liveCounters.reads : liveCounters.writes).increment();
-        }
-
-        @Override
-        void start() {
-            CompletableFuture<Reply> answer =
-                    answers == null ? execute() : answers.start(part, this::execute);
-            slot.underWay(answer, plan instanceof Plan.Read);
-            answer.whenComplete(
-                    (reply, failure) -> completions.add(() -> answered(orFailure(reply, failure))));
-        }
-
-        private CompletableFuture<Reply> execute() {
-            return switch (plan) {
-                case Plan.Write(int number, var write) ->
-                        dispatcher.route().write(number, write, slot);
-                case Plan.Read(int number, var query) ->
-                        dispatcher.route().read(number, query, allowReplica);
-            };
-        }
-
-        private void answered(Reply reply) {
-            boolean refused = ShardRoute.isTemporary(reply);
-            if (refused) {
-                refusal = reply;
-            } else {
-                repeatMillis = REPEAT_MILLIS_MIN;
-                settle(reply);
-            }
-            if (answers != null) {
-                answers.ended(part);
-            }
-            if (refused) {
-                order.refused(this);
-            } else {
-                order.done(this);
-            }
-        }
-
-        private void settle(Reply reply) {
-            if (answers == null) {
-                slot.answer(reply);
-                return;
-            }
-            answers.answered(part, reply);
-            Reply whole = answers.whole();
-            if (whole != null) {
-                slot.answer(whole);
-            }
-        }
-
-        @Override
-        boolean mayRepeat() {
-            return slot.ageNanos() < dispatcher.retryNanos();
-        }
-
-        @Override
-        void answerRefusal() {
-            settle(refusal);
-        }
     }
 
     /// Starts the request that must run alone, once all earlier ones are answered.
@@ -333,29 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         exclusive = null;
         exclusiveRuns = true;
-        CompletableFuture<Reply> answer = plan.action().get();
-        slot.underWay(answer, plan.isRead());
-        answer.whenComplete((reply, failure) ->
-                completions.add(() -> exclusiveEnded(plan, slot, orFailure(reply, failure))));
-    }
-
-    private void exclusiveEnded(Plan.Exclusive plan, PendingAnswer slot, Reply reply) {
-        boolean again = ShardRoute.isTemporary(reply) && slot.ageNanos() < dispatcher.retryNanos();
-        if (again) {
-            later(
-                    REPEAT_MILLIS_MIN,
-                    () -> {
-                        exclusiveRuns = false;
-                        exclusive = plan;
-                    });
-        } else {
-            exclusiveRuns = false;
-            slot.answer(reply);
-        }
-    }
-
-    private static Reply orFailure(@Nullable Reply reply, @Nullable Throwable failure) {
-        return reply != null ? reply : new Reply.Failure("UNKNOWN the node failed: " + failure);
+        commands.runAlone(plan, slot, () -> exclusiveRuns = false);
     }
 
     /// Sends finished answers, in the order of their requests.
@@ -370,7 +240,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 PendingAnswer slot = pending.remove();
                 pendingBytes -= slot.requestBytes();
                 heldBytes += slot.heldBytes();
-                Reply reply = orFailure(slot.reply(), null);
+                Reply reply = Objects.requireNonNull(slot.reply());
                 liveCounters.answered(reply);
                 if (!slot.command().isEmpty()) {
                     dispatcher
@@ -379,8 +249,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                             .answered(
                                     slot.command(),
                                     slot.ageNanos(),
-                                    reply instanceof Reply.Failure);
-                    dispatcher.answered(slot, session, reply instanceof Reply.Failure);
+                                    reply instanceof Reply.AnyError);
+                    dispatcher.answered(slot, session, reply instanceof Reply.AnyError);
                 }
                 int start = out.readableBytes();
                 if (!slot.isSilent()) {

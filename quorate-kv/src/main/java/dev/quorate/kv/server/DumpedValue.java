@@ -92,7 +92,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
             case Reply.Scored(List<Reply> items) -> items.forEach(one -> collect(one, parts));
             case Reply.Keyed(List<Reply> items) -> items.forEach(one -> collect(one, parts));
             case Reply.Nil _, Reply.NoSequence _ -> {}
-            case Reply.Int _, Reply.Simple _, Reply.Failure _ ->
+            case Reply.Int _, Reply.Simple _, Reply.AnyError _ ->
                     throw new IllegalStateException("not a part of a value: " + reply);
         }
     }

@@ -124,9 +124,9 @@ final class KeyTransfer {
         try {
             return action.call();
         } catch (RefusedException refused) {
-            return new Reply.Failure(String.valueOf(refused.getMessage()));
+            return refused.reply();
         } catch (Exception e) {
-            return new Reply.Failure("UNKNOWN the node failed: " + e);
+            return Reply.Unserved.unknown("the node failed: " + e);
         }
     }
 
@@ -196,9 +196,10 @@ final class KeyTransfer {
             }
             DumpedValue.Type type = DumpedValue.Type.of(name);
             Reply content = ask(key, type.reading(key));
-            if (content instanceof Reply.Failure(String text)) {
+            if (content instanceof Reply.AnyError error) {
+                String text = error.text();
                 if (!text.startsWith("WRONGTYPE ") && !text.equals("ERR no such key")) {
-                    throw RefusedException.because(text);
+                    throw RefusedException.of(error);
                 }
                 continue; // it was deleted meanwhile, or has got another type
             }
@@ -240,8 +241,8 @@ final class KeyTransfer {
     }
 
     private static Reply succeeded(Reply reply) throws RefusedException {
-        if (reply instanceof Reply.Failure(String text)) {
-            throw RefusedException.because(text);
+        if (reply instanceof Reply.AnyError error) {
+            throw RefusedException.of(error);
         }
         return reply;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
@@ -10,15 +11,21 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.ScanOptions;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Commands on all keys: `SCAN`, `KEYS`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB`. Each works in steps of
 /// limited cost, so none delays other requests for long. Thread-safe.
@@ -29,6 +36,10 @@ final class KeyspaceCommands {
     private static final Reply TOO_LARGE =
             new Reply.Failure(
                     "ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes: use SCAN instead");
+
+    private static final Reply MOVING =
+            new Reply.Unserved(
+                    Reply.Unserved.Cause.PAUSED, "TRYAGAIN vShards are moving between groups");
 
     private final Supplier<KeyspaceScope> scope;
     private final ShardRoute route;
@@ -43,15 +54,45 @@ final class KeyspaceCommands {
     }
 
     Plan planSize() {
-        return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
+        if (route.version() < ClusterVersion.V4) {
+            return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
+        }
+        RemainingShards remaining = new RemainingShards();
+        AtomicLong sum = new AtomicLong();
+        return new Plan.Exclusive(() -> countOwned(remaining, sum), ANSWER_BYTES, true);
+    }
+
+    /// Counts each vShard once, in the group that owns it.
+    private CompletableFuture<Reply> countOwned(RemainingShards remaining, AtomicLong sum) {
+        List<CompletableFuture<Reply>> replies = new ArrayList<>();
+        for (VShardSet group : scope.get().groups()) {
+            VShardSet left = remaining.of(group);
+            if (left.next(0) >= 0) {
+                replies.add(
+                        ask(left, new KvQuery.Count(left, left.equals(group)))
+                                .thenApply(reply -> counted(left, reply, remaining, sum)));
+            }
+        }
+        return joined(replies, Reply.OK, (all, _) -> all)
+                .thenApply(end -> end instanceof Reply.AnyError ? end : new Reply.Int(sum.get()));
+    }
+
+    private static Reply counted(
+            VShardSet asked, Reply reply, RemainingShards remaining, AtomicLong sum) {
+        if (!(reply instanceof Reply.Sequence(List<Reply> items))) {
+            return reply;
+        }
+        VShardSet owned = new VShardSet(((Reply.Bulk) items.getLast()).value());
+        sum.addAndGet(((Reply.Int) items.getFirst()).value());
+        remaining.ended(owned, reply);
+        return owned.equals(asked) ? Reply.OK : MOVING;
     }
 
     Plan planKeys(List<Bytes> request) throws RefusedException {
         Bytes pattern = ScanOptions.pattern(request.get(1));
+        Listing listing = new Listing(pattern, _ -> true, Long.MAX_VALUE);
         return new Plan.Exclusive(
-                () -> keys(scope.get().groups(), pattern, _ -> true, Long.MAX_VALUE),
-                Limits.ANSWER_BYTES_MAX,
-                true);
+                () -> listing.attempt(scope.get().groups()), Limits.ANSWER_BYTES_MAX, true);
     }
 
     Plan planRandom() {
@@ -66,7 +107,9 @@ final class KeyspaceCommands {
         if (role == ListenerRole.REPLICA) {
             throw RefusedException.because("READONLY You can't write against a read only replica.");
         }
-        return new Plan.Exclusive(this::clear, ANSWER_BYTES, false);
+        RemainingShards remaining = new RemainingShards();
+        AtomicBoolean hadEffect = new AtomicBoolean();
+        return new Plan.Exclusive(() -> clear(remaining, hadEffect), ANSWER_BYTES, false);
     }
 
     Plan scan(List<Bytes> request) throws RefusedException {
@@ -107,11 +150,8 @@ final class KeyspaceCommands {
                 ? new Plan.Exclusive(() -> count(vshard, inSlot), ANSWER_BYTES, true)
                 : new Plan.Exclusive(
                         () ->
-                                keys(
-                                        scope.get().groups(vshard, vshard + 1),
-                                        Bytes.EMPTY,
-                                        inSlot,
-                                        max),
+                                new Listing(Bytes.EMPTY, inSlot, max)
+                                        .attempt(scope.get().groups(vshard, vshard + 1)),
                         Limits.ANSWER_BYTES_MAX,
                         true);
     }
@@ -130,48 +170,69 @@ final class KeyspaceCommands {
                             }));
         }
         return joined(walks, Reply.OK, (sum, _) -> sum)
-                .thenApply(end -> end instanceof Reply.Failure ? end : new Reply.Int(count[0]));
+                .thenApply(end -> end instanceof Reply.AnyError ? end : new Reply.Int(count[0]));
     }
 
-    private CompletableFuture<Reply> keys(
-            List<VShardSet> groups, Bytes pattern, Predicate<Bytes> filter, long max) {
-        List<Reply> found = new ArrayList<>();
-        long[] bytes = {0};
-        CompletableFuture<Reply> result = new CompletableFuture<>();
-        CompletableFuture<Reply> all = CompletableFuture.completedFuture(Reply.OK);
-        for (VShardSet group : groups) {
-            all =
-                    all.thenCompose(before ->
-                            before instanceof Reply.Failure || found.size() >= max
-                                    ? CompletableFuture.completedFuture(before)
-                                    : PageWalk.start(
-                                            group,
-                                            (rest, from) -> ask(rest, page(rest, from, pattern)),
-                                            page -> {
-                                                for (Bytes key : page.keys()) {
-                                                    if (filter.test(key) && found.size() < max) {
-                                                        Reply.Bulk one = new Reply.Bulk(key);
-                                                        found.add(one);
-                                                        bytes[0] += Reply.sizeBytes(one);
-                                                    }
-                                                }
-                                                if (bytes[0] > Limits.ANSWER_BYTES_MAX) {
-                                                    return TOO_LARGE;
-                                                }
-                                                boolean more = found.size() < max;
-                                                return more && !result.isDone() ? null : Reply.OK;
-                                            }));
+    /// Collects keys from one group after the other, over several attempts.
+    private final class Listing {
+        private final Bytes pattern;
+        private final Predicate<Bytes> filter;
+        private final long max;
+        private final RemainingShards remaining = new RemainingShards();
+
+        /// A set, because an attempt may visit a vShard again.
+        private final Set<Reply> found = new LinkedHashSet<>();
+
+        private long bytes;
+
+        Listing(Bytes pattern, Predicate<Bytes> filter, long max) {
+            this.pattern = pattern;
+            this.filter = filter;
+            this.max = max;
         }
-        var _ =
-                all.whenComplete((end, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    } else {
-                        result.complete(
-                                end instanceof Reply.Failure ? end : new Reply.Sequence(found));
-                    }
-                });
-        return result;
+
+        CompletableFuture<Reply> attempt(List<VShardSet> groups) {
+            CompletableFuture<Reply> wanted = new CompletableFuture<>();
+            CompletableFuture<Reply> all = CompletableFuture.completedFuture(Reply.OK);
+            for (VShardSet part : remaining.next(groups)) {
+                all = all.thenCompose(before -> walk(part, before, wanted));
+            }
+            return GivingUp.on(
+                    wanted,
+                    all.thenApply(end ->
+                            end instanceof Reply.AnyError
+                                    ? end
+                                    : new Reply.Sequence(List.copyOf(found))));
+        }
+
+        /// @param wanted cancelled when the client has gone
+        private CompletableFuture<Reply> walk(
+                VShardSet part, Reply before, CompletableFuture<Reply> wanted) {
+            boolean hasFailed =
+                    before instanceof Reply.AnyError && !before.is(Reply.Unserved.Cause.PAUSED);
+            if (hasFailed || found.size() >= max || wanted.isDone()) {
+                return CompletableFuture.completedFuture(before);
+            }
+            return PageWalk.start(
+                            part,
+                            (rest, from) -> ask(rest, page(rest, from, pattern)),
+                            page -> wanted.isDone() ? Reply.OK : add(page))
+                    .thenApply(end ->
+                            remaining.ended(part, end) instanceof Reply.AnyError ? end : before);
+        }
+
+        private @Nullable Reply add(KeyPage page) {
+            for (Bytes key : page.keys()) {
+                Reply one = new Reply.Bulk(key);
+                if (filter.test(key) && found.size() < max && found.add(one)) {
+                    bytes += Reply.sizeBytes(one);
+                }
+            }
+            if (bytes > Limits.ANSWER_BYTES_MAX) {
+                return TOO_LARGE;
+            }
+            return found.size() < max ? null : Reply.OK;
+        }
     }
 
     private static KvQuery page(VShardSet vshards, Bytes from, Bytes pattern) {
@@ -179,23 +240,35 @@ final class KeyspaceCommands {
     }
 
     /// Removes the keys that exist now; keys written meanwhile may stay. The future never fails.
-    private CompletableFuture<Reply> clear() {
+    private CompletableFuture<Reply> clear(RemainingShards remaining, AtomicBoolean hadEffect) {
+        PageWalk.Source removal =
+                (rest, from) ->
+                        unmoved(route.write(slotOf(rest), new KvWrite.Clear(rest, from, PAGE_ROWS)))
+                                .thenApply(reply -> {
+                                    hadEffect.compareAndSet(false, !ShardRoute.isTemporary(reply));
+                                    return reply;
+                                });
         List<CompletableFuture<Reply>> walks = new ArrayList<>();
-        for (VShardSet group : scope.get().groups()) {
+        for (VShardSet part : remaining.next(scope.get().groups())) {
             walks.add(
-                    PageWalk.start(
-                            group,
-                            (rest, from) ->
-                                    unmoved(
-                                            route.write(
-                                                    slotOf(rest),
-                                                    new KvWrite.Clear(rest, from, PAGE_ROWS))),
-                            _ -> null));
+                    PageWalk.start(part, removal, _ -> null)
+                            .thenApply(end -> remaining.ended(part, end)));
         }
-        return joined(walks, Reply.OK, (sum, _) -> sum);
+        // this node may go on with the rest, but the client must not conclude that nothing happened
+        // (rule R21)
+        return joined(walks, Reply.OK, (sum, _) -> sum)
+                .thenApply(end ->
+                        hadEffect.get()
+                                        && end instanceof Reply.Unserved refusal
+                                        && refusal.isTemporary()
+                                ? new Reply.Unserved(
+                                        refusal.cause(),
+                                        "UNKNOWN only some keys were removed: " + refusal.text())
+                                : end);
     }
 
-    /// Counts the keys, including expired ones that were not removed yet. The future never fails.
+    /// Counts stored keys cheaply: also expired ones, and both copies of a moving vShard. The
+    /// future never fails.
     CompletableFuture<Reply> size() {
         return joined(sizes(scope.get().groups()), new Reply.Int(0), KeyspaceCommands::plus);
     }
@@ -214,7 +287,7 @@ final class KeyspaceCommands {
         Reply plus(Reply sum, Reply next);
     }
 
-    /// Adds replies; the first error is the result.
+    /// Adds replies. The first error is the result, unless a later one rules out a retry.
     private static CompletableFuture<Reply> joined(
             List<CompletableFuture<Reply>> replies, Reply start, Sum sum) {
         CompletableFuture<Reply> result = CompletableFuture.completedFuture(start);
@@ -223,9 +296,10 @@ final class KeyspaceCommands {
                     result.thenCombine(
                             reply,
                             (left, right) ->
-                                    left instanceof Reply.Failure
+                                    left instanceof Reply.AnyError
+                                                    && !right.is(Reply.Unserved.Cause.UNKNOWN)
                                             ? left
-                                            : right instanceof Reply.Failure
+                                            : right instanceof Reply.AnyError
                                                     ? right
                                                     : sum.plus(left, right));
         }
@@ -240,7 +314,7 @@ final class KeyspaceCommands {
                 .thenCompose(total -> {
                     if (!(total instanceof Reply.Int(long keys)) || keys == 0) {
                         return CompletableFuture.completedFuture(
-                                total instanceof Reply.Failure ? total : Reply.NIL);
+                                total instanceof Reply.AnyError ? total : Reply.NIL);
                     }
                     ThreadLocalRandom random = ThreadLocalRandom.current();
                     long left = random.nextLong(keys);
@@ -267,8 +341,6 @@ final class KeyspaceCommands {
         return GivingUp.on(
                 asked,
                 asked.thenApply(reply ->
-                        reply instanceof Reply.Failure(String text) && text.startsWith("MOVED ")
-                                ? ShardRoute.DOWN
-                                : reply));
+                        reply.is(Reply.Unserved.Cause.REDIRECTED) ? ShardRoute.DOWN : reply));
     }
 }

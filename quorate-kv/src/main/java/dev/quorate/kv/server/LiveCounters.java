@@ -24,13 +24,13 @@ final class LiveCounters {
     }
 
     void answered(Reply reply) {
-        if (reply instanceof Reply.Failure(String text)) {
-            if (text.startsWith("MOVED ")) {
+        if (reply instanceof Reply.AnyError) {
+            if (reply.is(Reply.Unserved.Cause.REDIRECTED)) {
                 moved.increment();
                 return;
             }
             errors.increment();
-            if (text.startsWith("UNKNOWN ")) {
+            if (reply.is(Reply.Unserved.Cause.UNKNOWN)) {
                 unknown.increment();
             }
         }

@@ -102,10 +102,10 @@ final class PartialAnswers {
         if (missing > 0) {
             return null;
         }
-        List<Reply.Failure> failures =
+        List<Reply.AnyError> failures =
                 replies.stream()
-                        .filter(Reply.Failure.class::isInstance)
-                        .map(Reply.Failure.class::cast)
+                        .filter(Reply.AnyError.class::isInstance)
+                        .map(Reply.AnyError.class::cast)
                         .toList();
         if (failures.isEmpty()) {
             return bytes > BYTES_MAX ? TOO_LARGE : plan.join().apply(replies);
@@ -113,12 +113,12 @@ final class PartialAnswers {
         boolean writes = plan.parts().getFirst() instanceof Plan.Write;
         if (!writes || failures.size() == replies.size()) {
             return failures.stream()
-                    .filter(failure -> failure.text().startsWith("UNKNOWN "))
+                    .filter(failure -> failure.is(Reply.Unserved.Cause.UNKNOWN))
                     .findFirst()
                     .orElse(failures.getFirst());
         }
-        return new Reply.Failure(
-                "UNKNOWN %d of %d parts of this command failed, the others were executed: %s"
+        return Reply.Unserved.unknown(
+                "%d of %d parts of this command failed, the others were executed: %s"
                         .formatted(failures.size(), replies.size(), failures.getFirst().text()));
     }
 }

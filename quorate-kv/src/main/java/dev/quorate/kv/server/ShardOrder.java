@@ -1,168 +1,152 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.command.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Objects;
 
-/// Orders the commands of one connection per vShard, so that pipelined commands take effect in
-/// their order.
+/// Orders and retries the commands of one connection per vShard, so that pipelined commands take
+/// effect in their order.
 ///
-/// A linearizable read includes writes that were acknowledged before it began, but not necessarily
-/// writes that were only sent. So a read waits for the connection's earlier writes to the same
-/// vShard, and a write waits for its earlier reads. Consecutive writes need not wait, because the
-/// log keeps their order, and neither need consecutive reads.
+/// Requests may overtake each other on their way to a log, so only one write request per vShard is
+/// in flight. It takes along the writes that wait behind it. A read waits for earlier writes, and a
+/// write for earlier reads; consecutive reads run side by side. After a refusal nothing starts
+/// until [#retry].
 ///
-/// [#repeat] retries commands that were refused for a temporary reason. A refused write is not
-/// retried if a later write has been executed meanwhile, because it would take effect out of order.
 /// Not thread-safe.
-final class ShardOrder {
-    private final Map<Integer, Lane> lanes = new HashMap<>();
-    private final TreeSet<Integer> refusing = new TreeSet<>();
-
-    /// Effect of a command on its vShard.
-    enum Kind {
-        /// The command changes data.
-        WRITE,
-        /// The command only reads.
-        READ,
-    }
+final class ShardOrder<C extends ShardOrder.Command> {
+    private static final int BATCH_MAX = 256;
 
     /// One command of the connection.
-    abstract static class Command {
+    interface Command {
+        int vshard();
+
+        boolean isWrite();
+
+        /// Replies with the refusal if the command has waited long enough.
+        ///
+        /// @param refusedNanos for how long its vShard has refused commands
+        /// @return whether it has replied
+        boolean givesUp(Reply.Unserved refusal, long refusedNanos);
+    }
+
+    /// Sends requests.
+    interface Sender<C> {
+        /// Sends one request with the first command and, if it is a write, perhaps the following
+        /// ones. [#done] or [#refused] must be called later, but not from within this method.
+        ///
+        /// @return the number of commands in the request; from 1 to `most`
+        int send(Iterator<C> waiting, int most);
+    }
+
+    private final Sender<C> sender;
+    private final Map<Integer, Lane> lanes = new HashMap<>();
+    private final ArrayDeque<Lane> ready = new ArrayDeque<>();
+    private final List<Lane> refusing = new ArrayList<>();
+
+    private final class Lane {
         private final int vshard;
-        private final Kind kind;
-        private long place;
+        private final ArrayDeque<C> waiting = new ArrayDeque<>(2);
+        private int running;
+        private boolean isWriting;
+        private boolean isHeld;
+        private boolean wasRefused;
+        private long refusedSinceNanos;
 
-        Command(int vshard, Kind kind) {
+        /// Follows the number of writes that one entry has executed, so that the rest is not logged
+        /// again and again.
+        private int batchMax = BATCH_MAX;
+
+        Lane(int vshard) {
             this.vshard = vshard;
-            this.kind = kind;
         }
 
-        /// Sends the command to the cluster. [ShardOrder#done] or [ShardOrder#refused] must be
-        /// called afterwards, but not from within this method.
-        abstract void start();
-
-        /// Whether the command may be retried after a refusal.
-        abstract boolean mayRepeat();
-
-        /// Answers the client with the refusal.
-        abstract void answerRefusal();
-    }
-
-    /// Starts a command now, or after the earlier ones it must wait for.
-    void enter(Command command) {
-        Lane lane = lanes.computeIfAbsent(command.vshard, _ -> new Lane());
-        if (lane.waiting.isEmpty() && lane.admits(command.kind)) {
-            lane.start(command);
-        } else {
-            lane.waiting.add(command);
+        boolean mayStart() {
+            return !isHeld
+                    && !waiting.isEmpty()
+                    && (running == 0 || !(isWriting || waiting.getFirst().isWrite()));
         }
     }
 
-    /// Called when a started command was answered; starts the commands that waited for it.
-    void done(Command command) {
-        Lane lane = ended(command);
-        if (command.kind == Kind.WRITE) {
-            lane.lastWritten = Math.max(lane.lastWritten, command.place);
+    ShardOrder(Sender<C> sender) {
+        this.sender = sender;
+    }
+
+    /// Queues a command for [#start].
+    void enter(C command) {
+        Lane lane = lanes.computeIfAbsent(command.vshard(), Lane::new);
+        if (lane.waiting.isEmpty()) {
+            ready.add(lane);
         }
-        proceed(command.vshard, lane);
+        lane.waiting.add(command);
     }
 
-    /// Called when a started command was refused and certainly had no effect.
-    void refused(Command command) {
-        Lane lane = ended(command);
-        lane.refused.add(command);
-        proceed(command.vshard, lane);
+    /// Sends all commands that need not wait.
+    void start() {
+        for (Lane lane = ready.poll(); lane != null; lane = ready.poll()) {
+            while (lane.mayStart()) {
+                lane.isWriting = lane.waiting.getFirst().isWrite();
+                lane.running++;
+                for (int sent = sender.send(lane.waiting.iterator(), lane.batchMax);
+                        sent > 0;
+                        sent--) {
+                    lane.waiting.removeFirst();
+                }
+            }
+            if (lane.running == 0 && lane.waiting.isEmpty()) {
+                lanes.remove(lane.vshard, lane);
+            }
+        }
     }
 
-    /// Whether refused commands wait for [#repeat].
+    /// A request has ended, and its first `replied` commands have their replies.
+    void done(List<C> request, int replied) {
+        Lane lane = ended(request, replied);
+        lane.wasRefused = false;
+        lane.batchMax =
+                replied < request.size() ? replied : Math.min(BATCH_MAX, lane.batchMax + replied);
+    }
+
+    /// A request was refused for a temporary reason, and had no effect.
+    void refused(List<C> request, Reply.Unserved refusal, long nowNanos) {
+        Lane lane = ended(request, 0);
+        if (!lane.wasRefused) {
+            lane.wasRefused = true;
+            lane.refusedSinceNanos = nowNanos;
+        }
+        while (!lane.waiting.isEmpty()
+                && lane.waiting.getFirst().givesUp(refusal, nowNanos - lane.refusedSinceNanos)) {
+            lane.waiting.removeFirst();
+        }
+        if (!lane.isHeld && !lane.waiting.isEmpty()) {
+            lane.isHeld = true;
+            refusing.add(lane);
+        }
+    }
+
+    private Lane ended(List<C> request, int replied) {
+        Lane lane = Objects.requireNonNull(lanes.get(request.getFirst().vshard()));
+        lane.running--;
+        for (int i = request.size() - 1; i >= replied; i--) {
+            lane.waiting.addFirst(request.get(i));
+        }
+        ready.add(lane);
+        return lane;
+    }
+
+    /// Whether refused commands wait for [#retry].
     boolean isRefusing() {
         return !refusing.isEmpty();
     }
 
-    /// Retries the refused commands, in their order.
-    void repeat() {
-        List<Integer> vshards = List.copyOf(refusing);
+    /// Lets the next [#start] send the refused commands again.
+    void retry() {
+        refusing.forEach(lane -> lane.isHeld = false);
+        ready.addAll(refusing);
         refusing.clear();
-        for (int vshard : vshards) {
-            Lane lane = lane(vshard);
-            List<Command> again = List.copyOf(lane.refused);
-            lane.refused.clear();
-            again.forEach(lane::start);
-        }
-    }
-
-    private Lane ended(Command command) {
-        Lane lane = lane(command.vshard);
-        if (lane.running == 0) {
-            throw new IllegalStateException("no command runs on vShard " + command.vshard);
-        }
-        lane.running--;
-        return lane;
-    }
-
-    private Lane lane(int vshard) {
-        Lane lane = lanes.get(vshard);
-        if (lane == null) {
-            throw new IllegalStateException("no command runs on vShard " + vshard);
-        }
-        return lane;
-    }
-
-    private void proceed(int vshard, Lane lane) {
-        if (!lane.refused.isEmpty() && lane.running > 0) {
-            // a running write may still be executed
-            return;
-        }
-        lane.sortRefused();
-        if (!lane.refused.isEmpty()) {
-            refusing.add(vshard);
-            return;
-        }
-        while (!lane.waiting.isEmpty() && lane.admits(lane.waiting.getFirst().kind)) {
-            lane.start(lane.waiting.removeFirst());
-        }
-        if (lane.running == 0) {
-            lanes.remove(vshard);
-        }
-    }
-
-    private static final class Lane {
-        private final ArrayDeque<Command> waiting = new ArrayDeque<>();
-        private final List<Command> refused = new ArrayList<>();
-        private int running;
-        private Kind kind = Kind.READ;
-        private long lastPlace;
-        private long lastWritten;
-
-        boolean admits(Kind next) {
-            return refused.isEmpty() && (running == 0 || kind == next);
-        }
-
-        void start(Command command) {
-            running++;
-            kind = command.kind;
-            command.place = ++lastPlace;
-            command.start();
-        }
-
-        /// Answers refused commands that must not be retried, and sorts the others.
-        private void sortRefused() {
-            refused.sort(Comparator.comparingLong(command -> command.place));
-            List<Command> lost = new ArrayList<>();
-            refused.removeIf(command -> {
-                boolean overtaken = command.kind == Kind.WRITE && command.place < lastWritten;
-                boolean given = overtaken || !command.mayRepeat();
-                if (given) {
-                    lost.add(command);
-                }
-                return given;
-            });
-            lost.forEach(Command::answerRefusal);
-        }
     }
 }

@@ -10,10 +10,12 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.Shards;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -22,6 +24,7 @@ import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// only if the command certainly was not and will not be applied. Otherwise the answer is
 /// `UNKNOWN`, which no client retries (rule R21). Thread-safe.
 final class ShardRoute {
-    static final Reply DOWN = new Reply.Failure("CLUSTERDOWN Hash slot not served");
+    static final Reply DOWN =
+            new Reply.Unserved(
+                    Reply.Unserved.Cause.UNAVAILABLE, "CLUSTERDOWN Hash slot not served");
 
     private static final Bytes PUBLISH = Bytes.utf8("publish");
 
@@ -42,6 +47,7 @@ final class ShardRoute {
     private static final Duration FORWARDED_READ = Duration.ofSeconds(1);
 
     private final Cluster cluster;
+    private final Shards shards;
     private final Duration deadline;
     private final ReadLevel reads;
     private final ReadLevel readOnly;
@@ -52,8 +58,9 @@ final class ShardRoute {
     /// Whether clients see this listener as a replica, to which they send only reads.
     private final boolean isReplica;
 
-    ShardRoute(Cluster cluster, KvServerOptions options, ListenerRole role) {
+    ShardRoute(Cluster cluster, Shards shards, KvServerOptions options, ListenerRole role) {
         this.cluster = cluster;
+        this.shards = shards;
         this.deadline = options.deadline();
         this.reads = options.reads();
         this.readOnly = options.readOnly();
@@ -80,21 +87,30 @@ final class ShardRoute {
         }
         VShardId vshard = KeySlot.vshardOfSlot(slot);
         ClusterView view = cluster.view();
-        // clients send PUBLISH to any node
-        boolean isAnywhere =
-                write instanceof KvWrite.Call(DataCall call)
-                        && call.words().getFirst().equals(PUBLISH);
+        boolean isAnywhere = isMessage(write);
         Reply redirection = isAnywhere ? null : redirection(slot, view);
         if (redirection != null) {
             return CompletableFuture.completedFuture(redirection);
         }
         Reach reach = isAnywhere ? Reach.FORWARD : reach(view, vshard);
-        return cluster.shards()
-                .submit(vshard, command, deadline, reach, times)
+        return shards.submit(vshard, command, deadline, reach, times)
                 .handle((outcome, failure) ->
                         failure == null
-                                ? reply(slot, outcome, false)
+                                ? written(slot, command, outcome)
                                 : unknown(failure.getMessage()));
+    }
+
+    /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.
+    static boolean isMessage(KvWrite write) {
+        KvWrite first =
+                write instanceof KvWrite.Batch(List<KvWrite> writes) ? writes.getFirst() : write;
+        return first instanceof KvWrite.Call(DataCall call)
+                && call.words().getFirst().equals(PUBLISH);
+    }
+
+    /// The cluster version.
+    int version() {
+        return cluster.version();
     }
 
     /// Queries the leader, or this node's own replica if that is allowed. The future never fails.
@@ -138,19 +154,25 @@ final class ShardRoute {
     private CompletableFuture<Reply> ask(
             int slot, KvQuery query, ReadLevel level, Reach reach, Duration time) {
         CompletableFuture<Outcome> asked =
-                cluster.shards()
-                        .ask(
-                                KeySlot.vshardOfSlot(slot),
-                                QueryCodec.encode(query),
-                                level,
-                                time,
-                                reach);
+                shards.ask(
+                        KeySlot.vshardOfSlot(slot), QueryCodec.encode(query), level, time, reach);
         return GivingUp.on(
                 asked,
                 asked.handle((outcome, failure) ->
                         failure == null
                                 ? reply(slot, outcome, true)
                                 : readFailed(failure.getMessage())));
+    }
+
+    private Reply written(int slot, Bytes command, Outcome outcome) {
+        // the leader's node may not have applied the cluster version yet, for example after a
+        // restart
+        if (outcome instanceof Outcome.Rejected rejected
+                && rejected.code() == Outcome.Code.UNSUPPORTED
+                && DataRequests.versionOf(command) <= version()) {
+            return tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
+        }
+        return reply(slot, outcome, false);
     }
 
     private Reply reply(int slot, Outcome outcome, boolean read) {
@@ -169,8 +191,8 @@ final class ShardRoute {
                 yield moved == null ? DOWN : moved;
             }
             case NO_LEADER, NO_SUCH_GROUP, TIMEOUT, STOPPING -> DOWN;
-            case OVERLOADED, CHANGE_UNDER_WAY ->
-                    new Reply.Failure("TRYAGAIN " + rejected.sentence());
+            case OVERLOADED -> tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
+            case CHANGE_UNDER_WAY -> tryAgain(Reply.Unserved.Cause.PAUSED, rejected.sentence());
             case INVALID, REFUSED, EXPIRED, UNSUPPORTED, QUERY_FAILED ->
                     new Reply.Failure("ERR " + rejected.sentence());
         };
@@ -197,7 +219,7 @@ final class ShardRoute {
         if (address == null || here) {
             return null;
         }
-        return new Reply.Failure("MOVED " + slot + " " + address);
+        return new Reply.Unserved(Reply.Unserved.Cause.REDIRECTED, "MOVED " + slot + " " + address);
     }
 
     /// Clients cannot be redirected to a leader without a Redis listener, so the node forwards the
@@ -227,11 +249,14 @@ final class ShardRoute {
 
     /// Whether an answer means that the command had no effect and may succeed later.
     static boolean isTemporary(Reply reply) {
-        return reply instanceof Reply.Failure(String text)
-                && (text.startsWith("CLUSTERDOWN ") || text.startsWith("TRYAGAIN "));
+        return reply instanceof Reply.Unserved unserved && unserved.isTemporary();
     }
 
-    private static Reply decode(Bytes result) {
+    private static Reply tryAgain(Reply.Unserved.Cause cause, String detail) {
+        return new Reply.Unserved(cause, "TRYAGAIN " + detail);
+    }
+
+    static Reply decode(Bytes result) {
         try {
             return ReplyCodec.decode(result);
         } catch (MalformedBytes e) {
@@ -243,11 +268,11 @@ final class ShardRoute {
     }
 
     private static Reply unknown(@Nullable String detail) {
-        return new Reply.Failure("UNKNOWN the outcome of this command is not known: " + detail);
+        return Reply.Unserved.unknown("the outcome of this command is not known: " + detail);
     }
 
     /// A read has no effects, so the client may always retry it.
     private static Reply readFailed(@Nullable String detail) {
-        return new Reply.Failure("TRYAGAIN the read was not answered: " + detail);
+        return tryAgain(Reply.Unserved.Cause.UNAVAILABLE, "the read was not answered: " + detail);
     }
 }

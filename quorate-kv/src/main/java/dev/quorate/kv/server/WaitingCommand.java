@@ -141,6 +141,9 @@ final class WaitingCommand {
             await();
         } else if (hasWaited && ShardRoute.isTemporary(reply) && leftNanos() > 0) {
             later(() -> attempt(attempted));
+        } else if (hasWaited && ShardRoute.isTemporary(reply)) {
+            await(); // replies that the time is over
+
         } else {
             answer.complete(reply);
         }
@@ -182,11 +185,11 @@ final class WaitingCommand {
     private void awaited(@Nullable Reply reply) {
         StreamReading wanted = reading;
         boolean isFirst = wanted != null && wanted.readsAfterLast();
-        if (reply instanceof Reply.Failure(String text)
-                && (text.startsWith("MOVED ")
+        if (reply instanceof Reply.AnyError
+                && (reply.is(Reply.Unserved.Cause.REDIRECTED)
                         || (isFirst && (leftNanos() <= 0 || !ShardRoute.isTemporary(reply))))) {
             answer.complete(reply);
-        } else if (reply instanceof Reply.Failure) {
+        } else if (reply instanceof Reply.AnyError) {
             // the query's time is over, or there is no leader
             later(this::await);
         } else if (reply instanceof Reply.Keyed) {

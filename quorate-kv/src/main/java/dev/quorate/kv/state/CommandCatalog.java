@@ -117,6 +117,9 @@ final class CommandCatalog {
 
     /// The commands that a write names. Those of a script are limited by the version of its entry.
     static List<DataCall> callsOf(KvWrite write) {
+        if (write instanceof KvWrite.Batch(List<KvWrite> writes)) {
+            return writes.stream().flatMap(one -> callsOf(one).stream()).toList();
+        }
         if (!(write instanceof KvWrite.Transaction transaction)) {
             return write instanceof KvWrite.Call(DataCall call) ? List.of(call) : List.of();
         }

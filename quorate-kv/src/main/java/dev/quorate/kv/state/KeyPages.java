@@ -6,9 +6,11 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.VShardSet;
+import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,34 @@ final class KeyPages {
             marks.put(position(answer.next(), KeyPage.mark(answer.last())), answer.last());
         }
         return answer.toReply();
+    }
+
+    /// Counts keys without the copies of vShards that are arriving or being removed.
+    Reply count(KvQuery.Count query) {
+        BitSet counted = query.vshards().toBitSet();
+        BitSet others = new BitSet();
+        keys.visitShardRows((row, leftover) -> {
+            switch (row.state()) {
+                case OWNED, FROZEN -> others.set(row.vshard().value());
+                case RECEIVING, AWAY -> {
+                    counted.clear(row.vshard().value());
+                    others.set(
+                            row.vshard().value(),
+                            row.state() == ShardRow.State.RECEIVING || !leftover.isEmpty());
+                }
+                case PAUSED, UNCHANGED -> {}
+            }
+        });
+        others.andNot(counted);
+        long count = query.isAll() ? keys.status().keys() - keysOf(others) : keysOf(counted);
+        return Reply.list(new Reply.Int(count), new Reply.Bulk(VShardSet.of(counted).bits()));
+    }
+
+    private long keysOf(BitSet vshards) {
+        long[] count = {0};
+        vshards.stream()
+                .forEach(vshard -> keys.visit(vshard, Bytes.EMPTY, (_, _) -> ++count[0] > 0));
+        return count[0];
     }
 
     /// Removes keys, as many as one log entry may.

@@ -6,6 +6,8 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -507,6 +510,20 @@ final class Keyspace {
                 rows.rememberedEnd(),
                 (row, result) -> all.add(new Remembered(Rows.nameOf(row), result)));
         return all;
+    }
+
+    /// Visits the records of vShards that have moved, each with the result of its last step.
+    void visitShardRows(BiConsumer<ShardRow, Bytes> visitor) {
+        engine.scan(
+                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT})),
+                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT + 1})),
+                (row, result) -> {
+                    Bytes name = Rows.nameOf(row);
+                    if (ShardRow.isOne(name)) {
+                        visitor.accept(ShardRow.of(name), result);
+                    }
+                    return true;
+                });
     }
 
     /// An entry has replaced results, perhaps those that say which vShards are being received.

@@ -90,6 +90,7 @@ final class Queries {
                                     form,
                                     Math.max(logMicros, nowMicros)));
             case Size() -> new Reply.Int(keys.status().keys());
+            case KvQuery.Count count -> pages.count(count);
             case KvQuery.Page page -> pages.page(page, logMicros);
             case KvQuery.Random(VShardSet vshards, long seed) ->
                     pages.random(vshards, seed, logMicros);

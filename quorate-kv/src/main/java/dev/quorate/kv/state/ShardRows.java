@@ -79,6 +79,8 @@ final class ShardRows {
             case KvWrite.HashIncrement w -> of(w.key());
             case KvWrite.Call w -> List.of(KeySlot.vshardOfSlot(w.call().slot()));
             case KvWrite.RunScript w -> List.of(KeySlot.vshardOfSlot(w.call().slot()));
+            case KvWrite.Batch w ->
+                    w.writes().stream().flatMap(one -> of(one).stream()).distinct().toList();
             case KvWrite.Transaction w ->
                     w.steps().stream().flatMap(step -> of(step).stream()).distinct().toList();
         };
@@ -111,7 +113,7 @@ final class ShardRows {
             case KvQuery.Changes q -> q.key().isEmpty() ? List.of() : of(q.key());
             case KvQuery.Call q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
             case KvQuery.RunScript q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
-            case KvQuery.Size _, KvQuery.Messages _, KvQuery.Events _ -> List.of();
+            case KvQuery.Size _, KvQuery.Count _, KvQuery.Messages _, KvQuery.Events _ -> List.of();
         };
     }
 

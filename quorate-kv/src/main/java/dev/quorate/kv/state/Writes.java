@@ -15,10 +15,12 @@ import dev.quorate.kv.command.KvWrite.Increment;
 import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ final class Writes {
     static final Reply WRONG_TYPE =
             new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value");
 
+    /// Size of the replies after which a batch ends.
+    private static final int BATCH_REPLY_BYTES = 256 << 10;
+
     private final Keyspace keys;
     private final Hashes hashes;
 
@@ -41,21 +46,50 @@ final class Writes {
 
     /// Executes the write of an entry at its log time.
     Reply apply(KvWrite write, long stampMicros) {
-        // the others check their limits before they change anything
-        boolean mayEndLate =
-                write instanceof KvWrite.Call
-                        || write instanceof KvWrite.RunScript
-                        || write instanceof KvWrite.Transaction;
         try {
-            return mayEndLate
-                    ? keys.atomically(() -> execute(write, stampMicros))
-                    : execute(write, stampMicros);
+            return undoneAtLimits(write, stampMicros);
         } catch (LimitExceeded limit) {
             return write instanceof KvWrite.Transaction
                     ? new Reply.Failure(
                             "EXECABORT Transaction discarded because of: " + limit.getMessage())
                     : limit.reply();
         }
+    }
+
+    private Reply undoneAtLimits(KvWrite write, long stampMicros) {
+        // the others check their limits before they change anything
+        boolean mayEndLate =
+                write instanceof KvWrite.Call
+                        || write instanceof KvWrite.RunScript
+                        || write instanceof KvWrite.Transaction;
+        return mayEndLate
+                ? keys.atomically(() -> execute(write, stampMicros))
+                : execute(write, stampMicros);
+    }
+
+    /// A write that meets a limit after others have used a part of it is left for the next entry.
+    private Reply batch(List<KvWrite> writes, long stampMicros) {
+        List<Reply> replies = new ArrayList<>();
+        long bytes = 0;
+        for (KvWrite write : writes) {
+            Bytes reply;
+            try {
+                keys.work().check();
+                reply =
+                        ReplyCodec.encode(
+                                replies.isEmpty()
+                                        ? apply(write, stampMicros)
+                                        : undoneAtLimits(write, stampMicros));
+            } catch (LimitExceeded _) {
+                break;
+            }
+            replies.add(new Reply.Bulk(reply));
+            bytes += reply.length();
+            if (bytes > BATCH_REPLY_BYTES || keys.work().left() < Work.STEPS_MAX / 2) {
+                break;
+            }
+        }
+        return new Reply.Sequence(replies);
     }
 
     private Reply execute(KvWrite write, long stampMicros) {
@@ -95,6 +129,7 @@ final class Writes {
             case KvWrite.HashDelete(Bytes key, List<Bytes> names) ->
                     hashes.delete(key, names, stampMicros);
             case KvWrite.HashIncrement increment -> hashes.increment(increment, stampMicros);
+            case KvWrite.Batch(List<KvWrite> writes) -> batch(writes, stampMicros);
             case KvWrite.Clear clear -> new KeyPages(keys).clear(clear, stampMicros);
             case KvWrite.Call(DataCall call) -> new Calls(keys).execute(call, stampMicros);
             case KvWrite.RunScript(ScriptCall call) ->

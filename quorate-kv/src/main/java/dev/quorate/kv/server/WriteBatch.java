@@ -1,0 +1,93 @@
+package dev.quorate.kv.server;
+
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// Pipelined writes to one slot that are sent as one log entry.
+///
+/// Before cluster version 4 the entry is a transaction. Its steps share the limits of an entry, so
+/// only cheap writes are combined.
+final class WriteBatch {
+    private static final long BYTES_MAX = 1 << 20;
+
+    /// Subscribers get the messages of an entry from a history of limited size.
+    private static final long MESSAGE_BYTES_MAX = 32 << 10;
+
+    private static final long CHEAP_REPLY_BYTES = 4 << 10;
+
+    /// Upper bound of what the encoding adds to each argument.
+    private static final int ARGUMENT_BYTES = 16;
+
+    private final int version;
+    private final List<Plan.Write> writes = new ArrayList<>(1);
+    private long bytes;
+
+    /// @param version of the cluster
+    WriteBatch(int version) {
+        this.version = version;
+    }
+
+    /// Adds a write, unless it needs another entry than the earlier ones.
+    boolean add(Plan.Write next, PendingAnswer request) {
+        // the others contain more than the request: earlier commands, or the text of a script
+        boolean isPlain =
+                !(next.write() instanceof KvWrite.Transaction
+                        || next.write() instanceof KvWrite.RunScript);
+        bytes +=
+                isPlain
+                        ? request.requestBytes() + (long) ARGUMENT_BYTES * request.request().size()
+                        : WriteCodec.encode(next.write()).length();
+        return (writes.isEmpty() || fits(writes.getFirst(), next)) && writes.add(next);
+    }
+
+    private boolean fits(Plan.Write first, Plan.Write next) {
+        boolean isMessage = ShardRoute.isMessage(first.write());
+        return first.slot() == next.slot()
+                && isMessage == ShardRoute.isMessage(next.write())
+                && bytes <= (isMessage ? MESSAGE_BYTES_MAX : BYTES_MAX)
+                && (version >= ClusterVersion.V4
+                        || (version >= ClusterVersion.V2
+                                && !isMessage
+                                && isCheap(first)
+                                && isCheap(next)));
+    }
+
+    private static boolean isCheap(Plan.Write plan) {
+        return plan.answerBytesMax(Limits.VALUE_BYTES_MAX) <= CHEAP_REPLY_BYTES
+                && !(plan.write() instanceof KvWrite.Transaction)
+                && (!(plan.write() instanceof KvWrite.Call(DataCall call))
+                        || DataRequests.specOf(call).has(CommandFlag.FAST));
+    }
+
+    /// The content of the entry.
+    KvWrite entry() {
+        List<KvWrite> all = writes.stream().map(Plan.Write::write).toList();
+        return version >= ClusterVersion.V4
+                ? new KvWrite.Batch(all)
+                : new KvWrite.Transaction(
+                        List.of(),
+                        all.stream().<KvWrite.Step>map(KvWrite.Step.Change::new).toList());
+    }
+
+    /// The replies to the first writes, from that to the entry. The remaining writes were not
+    /// executed.
+    List<Reply> replies(Reply whole) {
+        if (!(whole instanceof Reply.Sequence(List<Reply> items))) {
+            return Collections.nCopies(writes.size(), whole);
+        }
+        return version < ClusterVersion.V4
+                ? items
+                : items.stream()
+                        .map(item -> ShardRoute.decode(((Reply.Bulk) item).value()))
+                        .toList();
+    }
+}

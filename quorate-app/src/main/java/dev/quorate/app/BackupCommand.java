@@ -15,8 +15,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// `quorate backup`: writes the state of the whole cluster at one moment to a directory.
 @Command(
@@ -34,8 +37,15 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin private AdminOptions options = new AdminOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", description = "A directory for backups.")
+    @Parameters(paramLabel = "DIRECTORY", arity = "0..1", description = "A directory for backups.")
     private Path target = Path.of("");
+
+    @Option(names = "--cancel", description = "Ends the backup that the node is writing.")
+    private boolean cancels;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
 
     @Option(names = "--continuous", description = "Also archives all later changes, until --stop.")
     private boolean isContinuous;
@@ -45,6 +55,10 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (cancels) {
+            return cancel(options, "cancel");
+        }
+        requireDirectory(spec);
         if (stops) {
             Map<String, String> fields = Map.of("directory", absolute(target));
             Done done = options.first((client, node) -> client.changeBackups(node, "stop", fields));
@@ -52,6 +66,20 @@ final class BackupCommand implements Callable<Integer> {
             return 0;
         }
         return run(options, isContinuous ? "archive" : "take", target, Map.of());
+    }
+
+    static int cancel(AdminOptions options, String verb) {
+        Done done = options.first((client, node) -> client.changeBackups(node, verb, Map.of()));
+        options.print(done, done.done() + "\n");
+        return 0;
+    }
+
+    /// Only `--cancel` needs no directory.
+    static void requireDirectory(CommandSpec spec) {
+        if (!spec.commandLine().getParseResult().hasMatchedPositional(0)) {
+            throw new ParameterException(
+                    spec.commandLine(), "Missing required parameter: 'DIRECTORY'");
+        }
     }
 
     private static String absolute(Path directory) {

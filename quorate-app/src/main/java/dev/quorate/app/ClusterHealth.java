@@ -119,6 +119,9 @@ record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> uncheck
                 problems.add("Node %d, %s: %s.".formatted(id, part.name(), part.trouble()));
             }
         }
+        if (answer.info().restore() != null) {
+            problems.add("Clients cannot use all keys, because " + answer.info().restore() + ".");
+        }
         List<String> mismatches = answer.info().mismatches();
         mismatches.forEach(one -> problems.add("The " + one + ". See `quorate check`."));
         for (ClusterInfo.Replica replica : answer.info().groups()) {

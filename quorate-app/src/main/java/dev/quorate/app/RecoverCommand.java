@@ -18,9 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Brings groups back whose majority is lost for ever.",
             "Stop all surviving nodes and name the directory of each. Without --apply this only"
-                    + " shows, per group, what is there and what may be missing.",
+                    + " shows, per group and vShard, what is there and what may be missing.",
         })
 final class RecoverCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -68,6 +68,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Deque<DirectoryLock> locks = new ArrayDeque<>();
+        Stores stores = new Stores();
         try {
             List<Path> roots = new ArrayList<>();
             for (Path directory : directories) {
@@ -78,11 +79,12 @@ final class RecoverCommand implements Callable<Integer> {
                 locks.push(DirectoryLock.take(root, "node.lock", refusal));
                 roots.add(root);
             }
-            run(ClusterRecovery.read(roots, new Stores()));
+            run(ClusterRecovery.read(roots, stores));
             return 0;
         } catch (StorageFailure failure) {
             throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
         } finally {
+            stores.release();
             while (!locks.isEmpty()) {
                 locks.pop().close();
             }
@@ -151,27 +153,38 @@ final class RecoverCommand implements Callable<Integer> {
 
     /// The key-value stores of the nodes.
     private static final class Stores implements StoppedMachines {
-        @Override
-        public Map<GroupId, Long> applied(QuorateConfig config, List<GroupId> groups) {
-            Map<GroupId, Long> indexes = new TreeMap<>();
-            try (KvStateMachines machines = RunningNode.machines(config)) {
-                for (GroupId group : groups) {
-                    try (StateMachine machine = machines.open(group)) {
-                        indexes.put(group, machine.durableApplied());
-                    }
-                }
+        private final Map<QuorateConfig, KvStateMachines> open = new HashMap<>();
+
+        private static KvStateMachines open(QuorateConfig config) {
+            try {
+                return RunningNode.machines(config);
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
-            return indexes;
+        }
+
+        @Override
+        public StateMachine scratch(QuorateConfig config, GroupId group) {
+            return open.computeIfAbsent(config, Stores::open).scratch(group);
+        }
+
+        @Override
+        public StateMachine blank(GroupId group) {
+            try (KvStateMachines empty = KvStateMachines.memory()) {
+                return empty.scratch(group);
+            }
+        }
+
+        @Override
+        public void release() {
+            open.values().forEach(KvStateMachines::close);
+            open.clear();
         }
 
         @Override
         public void discard(QuorateConfig config, GroupId group) {
-            try (KvStateMachines machines = RunningNode.machines(config)) {
+            try (KvStateMachines machines = open(config)) {
                 machines.discard(group);
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
             }
         }
     }

@@ -9,6 +9,7 @@ import dev.quorate.app.tracing.SpanCounts;
 import dev.quorate.check.Mismatch;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.KvCounters;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.NodeStatus;
@@ -71,6 +72,7 @@ final class Reports {
         ClusterView view = quorate.view();
         NodeStatus status = quorate.status();
         Lifecycle lifecycle = status.lifecycle();
+        RestoreState restore = quorate.restore().incomplete();
         return new ClusterInfo(
                 view.cluster().toString(),
                 view.self().value(),
@@ -87,7 +89,8 @@ final class Reports {
                         .toList(),
                 quorate.checks().mismatches().entrySet().stream()
                         .map(one -> Mismatch.message(one.getKey(), one.getValue()))
-                        .toList());
+                        .toList(),
+                restore == null ? null : restore.refusal());
     }
 
     static NodeFigures figures(

@@ -12,8 +12,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// `quorate restore`: loads a backup into a new cluster.
 @Command(
@@ -27,10 +29,22 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "DIRECTORY",
+            arity = "0..1",
             description =
                     "A backup, or a directory for backups of which the latest one is taken; on the"
                             + " machine of the node that is asked.")
     private Path source = Path.of("");
+
+    @Option(
+            names = "--cancel",
+            description =
+                    "Ends an incomplete restore. vShards that were not loaded yet are empty"
+                        + " afterwards.")
+    private boolean cancels;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
 
     @Option(
             names = "--verify",
@@ -61,6 +75,10 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (cancels) {
+            return BackupCommand.cancel(options, "cancel-restore");
+        }
+        BackupCommand.requireDirectory(spec);
         if (onlyVerifies) {
             verify();
             return 0;

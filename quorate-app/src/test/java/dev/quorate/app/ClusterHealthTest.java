@@ -105,7 +105,7 @@ class ClusterHealthTest {
         ClusterInfo info =
                 new ClusterInfo(
                         "c", id, 1, 1, "ready", "", true, true, nodes, List.of(), List.of(),
-                        List.of());
+                        List.of(), null);
         String metrics =
                 "quorate_disk_free_bytes %s%nquorate_certificate_expiration_timestamp_seconds %s%n"
                         .formatted(free, (double) certificate);

@@ -60,7 +60,7 @@ public final class Founding {
                     new MetadataEntry.SetPlacement(new GroupId(g), placements.get(g), listeners));
         }
         for (int v = 0; v < VShardId.COUNT; v++) {
-            int g = 1 + v % groups;
+            int g = (int) groupOf(new VShardId(v), groups).value();
             NodeId leader = placements.get(g).getFirst().node();
             entries.add(
                     new RoutingChange.ReassignVShard(new VShardId(v), new GroupId(g), leader, 0));
@@ -210,5 +210,10 @@ public final class Founding {
 
     private static MetadataEntry setting(String key, String value) {
         return new MetadataEntry.SetClusterSetting(key, value);
+    }
+
+    /// The first owner of a vShard in a cluster that is founded with this many data groups.
+    public static GroupId groupOf(VShardId vshard, int groups) {
+        return new GroupId(1L + vshard.value() % groups);
     }
 }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// A value in the registry of group 0.
 ///
 /// @param owner the start of a node with whose session the value ends; null for a value that stays
-/// @param createdIndex the entry that created it: a fencing token, since later owners have higher
-///   ones
+/// @param createdIndex the entry that created it, plus what recoveries have skipped: a fencing
+///   token, since later owners have higher ones
 /// @param changedIndex the entry that last changed it: its version
 public record RegistryValue(
         RegistryKey key,
@@ -22,7 +22,7 @@ public record RegistryValue(
 
     public RegistryValue {
         requireSize(content);
-        if (createdIndex < 1 || changedIndex < createdIndex) {
+        if (createdIndex < 1 || changedIndex < 1) {
             throw new IllegalArgumentException(
                     "created at " + createdIndex + ", changed at " + changedIndex);
         }

@@ -29,6 +29,16 @@ public record GroupFinding(
         LOST
     }
 
+    /// Whether every committed entry is there.
+    public boolean isComplete() {
+        return state == State.AVAILABLE || state == State.WHOLE;
+    }
+
+    /// Log time of the last entry that is certainly there; 0 if unknown.
+    public long certainMicros(Survivors survivors) {
+        return best == null ? 0 : best.stampMicros(survivors, certainIndex);
+    }
+
     /// Examines a group.
     ///
     /// @param survivors all replicas of the group that survived with their data
@@ -50,7 +60,12 @@ public record GroupFinding(
                         .orElse(0);
         long certain = Math.min(committed, best.last().index());
         if (survivors.stream().anyMatch(replica -> isElectable(replica, survivors))) {
-            return new GroupFinding(group, State.AVAILABLE, best, best.last().index());
+            SurvivingReplica leader =
+                    survivors.stream()
+                            .filter(one -> !one.isInstalling() && isElectable(one, survivors))
+                            .max(Comparator.comparing(SurvivingReplica::last))
+                            .orElse(best);
+            return new GroupFinding(group, State.AVAILABLE, leader, leader.last().index());
         }
         return isWhole(best, certain, survivors)
                 ? new GroupFinding(group, State.WHOLE, best, best.last().index())
@@ -59,7 +74,7 @@ public record GroupFinding(
 
     /// Whether the survivors can elect this replica in the ordinary way: a majority votes for it,
     /// because its log is at least as advanced as theirs.
-    private static boolean isElectable(SurvivingReplica one, List<SurvivingReplica> survivors) {
+    static boolean isElectable(SurvivingReplica one, List<SurvivingReplica> survivors) {
         Predicate<ReplicaId> votes =
                 id ->
                         survivors.stream()

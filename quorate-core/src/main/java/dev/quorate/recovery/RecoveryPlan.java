@@ -34,7 +34,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
 
     /// Number of entries without content in group 0, where indexes serve as epochs and fencing
     /// tokens: lost entries may have used them.
-    private static final long INDEX_GAP = 1 << 16;
+    public static final long INDEX_GAP = 1 << 16;
 
     public RecoveryPlan {
         findings = List.copyOf(findings);
@@ -47,6 +47,14 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     /// @param metadata group 0's state after the last entry of its best surviving log
     public static RecoveryPlan of(
             MetadataState metadata, List<NodeId> nodes, List<SurvivingReplica> survivors) {
+        return of(metadata, nodes, survivors, INDEX_GAP);
+    }
+
+    static RecoveryPlan of(
+            MetadataState metadata,
+            List<NodeId> nodes,
+            List<SurvivingReplica> survivors,
+            long indexGap) {
         MetadataView view = metadata.view();
         if (!view.founded()) {
             throw new RecoveryRefused(
@@ -67,7 +75,8 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         boolean isNeeded =
                 findings.values().stream().anyMatch(found -> found.state() != State.AVAILABLE);
         return isNeeded
-                ? new RecoveryPlan(plan.findings, lost, plan.steps(metadata, nodes, survivors))
+                ? new RecoveryPlan(
+                        plan.findings, lost, plan.steps(metadata, nodes, survivors, indexGap))
                 : plan;
     }
 
@@ -77,7 +86,10 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     }
 
     private List<GroupStep> steps(
-            MetadataState metadata, List<NodeId> nodes, List<SurvivingReplica> survivors) {
+            MetadataState metadata,
+            List<NodeId> nodes,
+            List<SurvivingReplica> survivors,
+            long indexGap) {
         MetadataView view = metadata.view();
         boolean zeroIsAvailable = finding(GroupId.METADATA).state() == State.AVAILABLE;
         requireUsable(view, zeroIsAvailable);
@@ -97,7 +109,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
                 Member member = new Member(host, new ReplicaId(nextReplica++));
                 steps.put(info.id(), empty(info, member));
             } else {
-                steps.put(info.id(), step(view, found, of(info, survivors)));
+                steps.put(info.id(), step(view, found, of(info, survivors), indexGap));
             }
         }
         if (!zeroIsAvailable) {
@@ -110,10 +122,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     private void requireUsable(MetadataView view, boolean zeroIsAvailable) {
         for (GroupFinding found : findings) {
             if (found.state() == State.INSTALLING) {
-                throw new RecoveryRefused(
-                        found.group()
-                                + " was installing a snapshot: start the surviving nodes for a"
-                                + " minute, so that they complete it, stop them, and repeat this");
+                throw RecoveryRefused.installing(found.group());
             }
         }
         List<NodeId> trusted = lost.stream().filter(node -> !view.isRevoked(node)).toList();
@@ -131,8 +140,8 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         }
     }
 
-    /// Checks that the survivors have their states, and that the metadata knows their nodes and
-    /// groups: both may have been added in the lost part of its log.
+    /// Checks that the survivors have their states, and that the metadata knows their nodes, which
+    /// may have been added in the lost part of its log.
     private static void requireKnown(
             MetadataView view, List<NodeId> nodes, List<SurvivingReplica> survivors) {
         for (NodeId node : nodes) {
@@ -146,15 +155,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         }
         for (SurvivingReplica one : survivors) {
             GroupInfo info = view.routing().group(one.group());
-            if (info == null) {
-                throw new RecoveryRefused(
-                        "the surviving metadata does not know "
-                                + one.group()
-                                + ", which "
-                                + one.node()
-                                + " has: its split was lost; restore a backup");
-            }
-            if (!info.isGone(one.member().replica()) && one.hasLostState()) {
+            if (info != null && !info.isGone(one.member().replica()) && one.hasLostState()) {
                 throw new RecoveryRefused(
                         "the state of "
                                 + one.group()
@@ -169,16 +170,16 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     /// The step for a group of which a replica has survived. Other survivors receive the log again
     /// as learners and become voters later.
     private static GroupStep step(
-            MetadataView view, GroupFinding found, List<SurvivingReplica> survivors) {
+            MetadataView view,
+            GroupFinding found,
+            List<SurvivingReplica> survivors,
+            long indexGap) {
         GroupInfo info = Objects.requireNonNull(view.routing().group(found.group()));
         SurvivingReplica best = Objects.requireNonNull(found.best());
         List<Member> learners = new ArrayList<>();
-        long term = 0;
+
         for (SurvivingReplica one : survivors) {
-            term =
-                    Math.max(
-                            term,
-                            Math.max(one.stored().log().hardState().term(), one.last().term()));
+
             boolean belongs =
                     info.involves(one.member())
                             || one.member().replica().value() >= view.nextReplicaId();
@@ -188,13 +189,12 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         }
         boolean leavesGap =
                 found.group().equals(GroupId.METADATA) && found.state() == State.INCOMPLETE;
-        long index =
-                Math.max(best.last().index(), info.configIndex()) + (leavesGap ? INDEX_GAP : 1);
+        long index = Math.max(best.last().index(), info.configIndex()) + (leavesGap ? indexGap : 1);
         return new GroupStep(
                 info.id(),
                 best.member(),
                 /* isNew= */ false,
-                new LogPosition(term + TERM_GAP, index),
+                new LogPosition(unusedTerm(survivors), index),
                 new Configuration(List.of(best.member()), List.of(), learners),
                 Bytes.EMPTY);
     }
@@ -231,10 +231,20 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     }
 
     /// The group's surviving replicas, without those that it has removed: their ids are spent.
-    private static List<SurvivingReplica> of(GroupInfo info, List<SurvivingReplica> survivors) {
+    static List<SurvivingReplica> of(GroupInfo info, List<SurvivingReplica> survivors) {
         return survivors.stream()
                 .filter(one ->
                         one.group().equals(info.id()) && !info.isGone(one.member().replica()))
                 .toList();
+    }
+
+    /// A term that no replica of the group has used.
+    static long unusedTerm(List<SurvivingReplica> survivors) {
+        return TERM_GAP
+                + survivors.stream()
+                        .mapToLong(one ->
+                                Math.max(one.stored().log().hardState().term(), one.last().term()))
+                        .max()
+                        .orElse(0);
     }
 }

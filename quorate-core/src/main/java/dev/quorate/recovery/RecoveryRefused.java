@@ -1,5 +1,7 @@
 package dev.quorate.recovery;
 
+import dev.quorate.types.GroupId;
+
 /// The cluster cannot be recovered in this way; the message names the reason and the remedy.
 public final class RecoveryRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -7,5 +9,12 @@ public final class RecoveryRefused extends RuntimeException {
     /// @param sentence reason and remedy, without a full stop
     public RecoveryRefused(String sentence) {
         super(sentence);
+    }
+
+    static RecoveryRefused installing(GroupId group) {
+        return new RecoveryRefused(
+                group
+                        + " was installing a snapshot: start the surviving nodes for a minute, so"
+                        + " that they complete it, stop them, and repeat this");
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.recovery;
 
 import dev.quorate.core.StoredReplica;
 import dev.quorate.raft.Configuration;
+import dev.quorate.raft.Entry;
 import dev.quorate.raft.Restored;
 import dev.quorate.raft.Restored.Configured;
 import dev.quorate.types.GroupId;
@@ -48,6 +49,38 @@ public record SurvivingReplica(NodeId node, StoredReplica stored, long appliedIn
     /// Whether the state machine lacks entries that the log no longer has.
     boolean hasLostState() {
         return !isInstalling() && appliedIndex < stored.log().compacted().index();
+    }
+
+    /// Log time of an entry from the last compacted one on; 0 if unknown.
+    long stampMicros(Survivors survivors, long index) {
+        if (index <= stored.log().compacted().index()) {
+            return stored.log().compactedStampMicros();
+        }
+        return survivors.read(node, group(), index).stream()
+                .mapToLong(Entry::stampMicros)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /// The last index at which both logs are known to be equal (paper /// The configuration in
+    /// force.5.3); 0 for none.
+    long commonIndex(SurvivingReplica other) {
+        long first =
+                Math.max(stored.log().compacted().index(), other.stored.log().compacted().index());
+        for (long index = Math.min(last().index(), other.last().index()); index >= first; index--) {
+            if (termAt(index) == other.termAt(index)) {
+                return index;
+            }
+        }
+        return 0;
+    }
+
+    private long termAt(long index) {
+        long term = stored.log().compacted().term();
+        for (Restored.TermStart start : stored.log().terms()) {
+            term = start.index() <= index ? start.term() : term;
+        }
+        return term;
     }
 
     /// The configuration in force.

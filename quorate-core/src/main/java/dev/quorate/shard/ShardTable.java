@@ -91,6 +91,16 @@ public final class ShardTable {
         return pause != null && stampMicros < pause.stampMicros();
     }
 
+    /// The last pause, unless it was ended by an entry; null for none.
+    public @Nullable ShardRow pause() {
+        return pause;
+    }
+
+    /// The highest epoch of any vShard; 0 if none has moved.
+    public long lastEpoch() {
+        return rows.values().stream().mapToLong(kept -> kept.row().epoch()).max().orElse(0);
+    }
+
     /// Whether no vShard of the group has ever moved.
     public boolean isEmpty() {
         return rows.isEmpty();

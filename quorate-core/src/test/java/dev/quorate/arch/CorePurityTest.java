@@ -120,6 +120,7 @@ class CorePurityTest {
                 .mayOnlyBeAccessedByLayers("core")
                 .whereLayer("api")
                 .mayOnlyBeAccessedByLayers(
+                        "recovery",
                         "metadata",
                         "enrolment",
                         "shard",
@@ -130,7 +131,7 @@ class CorePurityTest {
                         "core",
                         "lane")
                 .whereLayer("shard")
-                .mayOnlyBeAccessedByLayers("session", "core", "lane")
+                .mayOnlyBeAccessedByLayers("session", "core", "lane", "recovery")
                 .whereLayer("placement")
                 .mayOnlyBeAccessedByLayers("wire", "core")
                 .whereLayer("metadata")
@@ -139,7 +140,7 @@ class CorePurityTest {
                 .whereLayer("check")
                 .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane")
                 .whereLayer("session")
-                .mayOnlyBeAccessedByLayers("core", "lane")
+                .mayOnlyBeAccessedByLayers("core", "lane", "recovery")
                 .whereLayer("raft")
                 .mayOnlyBeAccessedByLayers("check", "session", "wire", "core", "lane", "recovery")
                 .whereLayer("swim")

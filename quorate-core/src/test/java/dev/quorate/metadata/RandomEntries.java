@@ -46,6 +46,7 @@ final class RandomEntries {
             case CLUSTER_VERSION_BUMP ->
                     new MetadataEntry.ClusterVersionBump(view.version(), view.version() + 1);
             case SET_PLACEMENT -> placement(view);
+            case RESTORE_STEP -> restoreStep(view);
             case DROP_UNUSED_SETTINGS -> new MetadataEntry.DropUnusedSettings();
             case SET_CLUSTER_SETTING ->
                     new MetadataEntry.SetClusterSetting("k" + number(3), "v" + number(9));
@@ -310,6 +311,13 @@ final class RandomEntries {
                 : new GroupMerge.Complete(merges.isEmpty() ? last : pick(merges).group());
     }
 
+    private MetadataEntry restoreStep(MetadataView view) {
+        RestoreState present = RestoreState.in(view.settings());
+        RestoreState.Stage stage = pick(List.of(RestoreState.Stage.values()));
+        return new RestoreStep(
+                present == null ? new RestoreState("b", 0, stage) : present.at(stage));
+    }
+
     private MetadataEntry vshardMove(EntryKind kind, MetadataView view) {
         List<VShardMoves.Row> rows = view.vshardMoves().rows();
         if (rows.isEmpty() || kind == EntryKind.VSHARD_MOVE_PREPARE) {
@@ -318,6 +326,9 @@ final class RandomEntries {
         }
         VShardMoves.Row row = pick(rows);
         long epoch = row.epoch() - random.nextInt(4) / 3;
+        if (kind == EntryKind.VSHARD_MOVE_ABANDONED) {
+            return new VShardMove.Abandoned(row.vshard(), epoch);
+        }
         return kind == EntryKind.VSHARD_MOVE_CANCEL
                 ? new VShardMove.Cancel(row.vshard(), epoch)
                 : new VShardMove.Cancelled(row.vshard(), epoch);

@@ -218,6 +218,10 @@ final class Samples {
         kinds.put("vshard-move-prepare", new VShardMove.Prepare(v(9), g(2), g(1), 500_000));
         kinds.put("vshard-move-cancel", new VShardMove.Cancel(v(9), 77));
         kinds.put("vshard-move-cancelled", new VShardMove.Cancelled(v(9), 77));
+        kinds.put("vshard-move-abandoned", new VShardMove.Abandoned(v(9), 77));
+        kinds.put(
+                "restore-step",
+                new RestoreStep(new RestoreState("backup", 77, RestoreState.Stage.LOADING)));
         kinds.put("decision", Decision.onVShards(List.of(v(3), v(9)), g(2), g(1), "because"));
         kinds.put("group-merge-begin", new GroupMerge.Begin(g(2), g(1)));
         kinds.put("group-merge-complete", new GroupMerge.Complete(g(2)));

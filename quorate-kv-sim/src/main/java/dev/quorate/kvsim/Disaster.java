@@ -1,29 +1,48 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
-import dev.quorate.node.recovery.ClusterRecovery;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.node.recovery.RecoveryWriter;
 import dev.quorate.raft.Entry;
-import dev.quorate.recovery.GroupFinding;
-import dev.quorate.recovery.MetadataReplay;
-import dev.quorate.recovery.RecoveryPlan;
+import dev.quorate.recovery.GroupStep;
+import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryRefused;
-import dev.quorate.recovery.SurvivingReplica;
+import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.storage.Journal;
+import dev.quorate.storage.JournalReader;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Loses some nodes permanently, recovers the cluster from the others, and compares the report of
 /// the recovery with what each vShard holds afterwards.
-final class Disaster {
+final class Disaster implements Survivors {
+    /// Far less than in production, where it costs one entry each.
+    private static final long INDEX_GAP = 8;
+
+    private static final RegistryKey SEQUENCE =
+            new RegistryKey(IssuedNumbers.SEQUENCE, "orders", "");
+
+    private final Map<NodeId, JournalReader> journals = new TreeMap<>();
     private final SimStore store;
     private final SimCluster cluster;
     private final List<NodeId> all;
@@ -39,7 +58,16 @@ final class Disaster {
         List<NodeId> shuffled = new ArrayList<>(all);
         Collections.shuffle(shuffled, store.random);
         survivors =
-                shuffled.subList(0, 1 + store.random.nextInt(all.size() - 2)).stream()
+                shuffled
+                        .subList(
+                                0,
+                                1
+                                        + store.random.nextInt(
+                                                all.size()
+                                                        - (cluster.config().replicas() == 3
+                                                                ? 2
+                                                                : 1)))
+                        .stream()
                         .sorted()
                         .toList();
     }
@@ -55,75 +83,121 @@ final class Disaster {
                     .dropMessages(
                             new GroupId(store.random.nextInt(cluster.config().groups() + 1)), node);
         }
+        cluster.propose(
+                store.random.pick(all),
+                new RegistryChange.Put(
+                        SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
     }
 
     /// @return false if the recovery was refused or is not needed, so that the run ends
     boolean strike() {
         store.stop();
         store.lateSteps.stop();
+        long lastNumber = lastNumber();
+        List<NodeId> lost = all.stream().filter(node -> !survivors.contains(node)).toList();
+        lost.forEach(cluster::retire);
+        if (store.random.nextBoolean()) {
+            revoke(lost);
+        }
         all.forEach(cluster.simulation()::crash);
-        all.stream().filter(node -> !survivors.contains(node)).forEach(cluster::retire);
 
         store.oracle.divert(tails::add);
-        List<SurvivingReplica> found = new ArrayList<>();
-        for (NodeId node : survivors)
-            for (StoredReplica stored : cluster.readJournal(node).replicas()) {
-                GroupId group = stored.replica().group();
-                var kept = cluster.savedMetadata(node);
-                var machine = cluster.machines(node).get(group);
-                found.add(
-                        new SurvivingReplica(
-                                node,
-                                stored,
-                                group.value() == 0 && kept != null
-                                        ? kept.position().index()
-                                        : machine == null ? 0 : machine.durableApplied()));
-            }
-        var zero =
-                GroupFinding.of(
-                                GroupId.METADATA,
-                                found.stream().filter(o -> o.group().value() == 0).toList())
-                        .best();
-        if (zero == null) return false;
-        var reader = cluster.readJournal(zero.node());
-        var meta =
-                MetadataReplay.of(
-                        cluster.savedMetadata(zero.node()),
-                        from -> reader.read(GroupId.METADATA, from, 1 << 20));
-        RecoveryPlan plan;
+        survivors.forEach(node -> journals.put(node, cluster.readJournal(node)));
+        RecoveryDecision decision;
         try {
-            plan = RecoveryPlan.of(meta, survivors, found);
-        } catch (RecoveryRefused r) {
+            decision = RecoveryDecision.of(this, INDEX_GAP, Long.MAX_VALUE);
+        } catch (RecoveryRefused refused) {
+            if (Stream.of("has its majority", "was installing", "usable replica", "never founded")
+                    .noneMatch(String.valueOf(refused.getMessage())::contains)) {
+                throw refused;
+            }
             return false;
         }
-        if (plan.steps().isEmpty()) return false;
-        long[] certain = new long[4];
-        for (VShardId v : CommandMix.VSHARDS) {
-            var f = plan.finding(meta.view().routing().groupOf(v));
-            certain[v.value()] =
-                    f.best() == null
-                            ? 0
-                            : f.state() != GroupFinding.State.INCOMPLETE
-                                    ? Long.MAX_VALUE
-                                    : cluster
-                                            .readJournal(f.best().node())
-                                            .read(f.group(), Math.max(1, f.certainIndex()), 1)
-                                            .stream()
-                                            .mapToLong(Entry::stampMicros)
-                                            .findFirst()
-                                            .orElse(0);
+        if (!decision.isNeeded()) {
+            return false;
         }
-        for (var step : plan.steps())
-            ClusterRecovery.write(cluster.rewriteJournal(step.leader().node()), step);
+        cluster.event(
+                "recovery from "
+                        + survivors
+                        + ": "
+                        + decision.vshards().subList(0, CommandMix.VSHARDS.size()));
+        // twice, as after a crash before its end
+        for (int left = 1 + store.random.nextInt(2); left > 0; left--) {
+            write(decision);
+        }
         cluster.simulation().heal();
         FinalChecks checks = new FinalChecks(store);
         checks.awaitRest();
         store.oracle.divert(null);
         for (VShardId vshard : CommandMix.VSHARDS) {
-            verify(vshard, certain[vshard.value()], checks.owners(vshard).getFirst());
+            verify(
+                    vshard,
+                    decision.vshards().get(vshard.value()).certainMicros(),
+                    checks.owners(vshard).getFirst());
+        }
+        if (lastNumber() < lastNumber) {
+            throw cluster.unsafe("after the recovery a sequence issues " + lastNumber + " again");
         }
         store.count("recoveries");
+        if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
+            store.count("recoveries with copies");
+        }
         return true;
+    }
+
+    private long lastNumber() {
+        MetadataView view = cluster.view();
+        return view == null ? 0 : IssuedNumbers.last(view, SEQUENCE.name());
+    }
+
+    /// What the manual asks for while group 0 has its majority.
+    private void revoke(List<NodeId> lost) {
+        cluster.simulation().heal().run(Duration.ofMillis(600));
+        lost.forEach(node ->
+                cluster.propose(
+                        survivors.getFirst(),
+                        new MetadataEntry.DenyNode(
+                                node, "lost", List.of(), MetadataEntry.DenyNode.Care.FORCED)));
+        cluster.simulation().run(Duration.ofMillis(50));
+    }
+
+    private void write(RecoveryDecision decision) {
+        decision.plan().steps().stream()
+                .filter(GroupStep::isNew)
+                .forEach(step -> cluster.machines(step.leader().node()).remove(step.group()));
+        Map<NodeId, Journal> open = new TreeMap<>();
+        RecoveryWriter.write(decision, node -> open.computeIfAbsent(node, cluster::rewriteJournal));
+    }
+
+    @Override
+    public List<NodeId> nodes() {
+        return survivors;
+    }
+
+    @Override
+    public List<StoredReplica> stored(NodeId node) {
+        return Objects.requireNonNull(journals.get(node)).replicas();
+    }
+
+    @Override
+    public @Nullable MetadataSnapshot savedMetadata(NodeId node) {
+        return cluster.savedMetadata(node);
+    }
+
+    @Override
+    public List<Entry> read(NodeId node, GroupId group, long fromIndex) {
+        return Objects.requireNonNull(journals.get(node)).read(group, fromIndex, 1 << 12);
+    }
+
+    @Override
+    public StateMachine scratch(NodeId node, GroupId group) {
+        StoredMachine stored = cluster.machines(node).get(group);
+        return stored == null ? blank(group) : stored.copy();
+    }
+
+    @Override
+    public StateMachine blank(GroupId group) {
+        return store.create(group);
     }
 
     /// The vShard holds an earlier state of the model, with all writes up to the reported time. The

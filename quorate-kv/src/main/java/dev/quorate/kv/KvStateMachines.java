@@ -2,9 +2,11 @@ package dev.quorate.kv;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
+import dev.quorate.kv.engine.ScratchEngine;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.storage.Disk;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. The engine is closed with the last user, which is either this factory or a state
 /// machine, so that a busy lane never uses a closed engine.
 public final class KvStateMachines implements StateMachineFactory, AutoCloseable {
+    private static final long SCRATCH_BUFFER_BYTES = 256 << 10;
+
     private final EngineReference engineReference;
     private final @Nullable Disk files;
 
@@ -62,6 +66,15 @@ public final class KvStateMachines implements StateMachineFactory, AutoCloseable
             own.close();
             throw e;
         }
+    }
+
+    /// Opens the durable state of a group. What is applied to it is lost when it is closed; it must
+    /// not be flushed.
+    public StateMachine scratch(GroupId group) {
+        Engine stored = engineReference.engine();
+        Engine scratch = stored.persistent() ? new ScratchEngine(stored) : new MemoryEngine();
+        return new KvStateMachine(
+                EngineReference.first(scratch, () -> {}, SCRATCH_BUFFER_BYTES), group, files);
     }
 
     @Override

@@ -27,7 +27,7 @@ public enum AdminRole {
                             + "|/v1/nodes/[^/]+/(leave|stay|label|drain|undrain)"
                             + "|/v1/checks/start"
                             + "|/v1/placement/(plan|automatic|constraints)"
-                            + "|/v1/backups/(take|archive|stop)");
+                            + "|/v1/backups/(take|archive|stop|cancel)");
 
     /// The role that a request needs.
     static AdminRole requiredFor(Method method, String path) {

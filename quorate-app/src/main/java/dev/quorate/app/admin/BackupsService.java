@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// GET  /v1/backups                                       progress
 /// POST /v1/backups/take {"directory": "/backups"}      POST …/restore {"directory", "at"}
 /// POST /v1/backups/archive {"directory"}                 POST …/stop {"directory"}
+/// POST /v1/backups/cancel                                POST …/cancel-restore
 /// ```
 public final class BackupsService implements HttpService {
     /// Path prefix of the service.
@@ -64,6 +65,8 @@ public final class BackupsService implements HttpService {
                 .post(
                         "/archive",
                         new ChangeHandler((_, body) -> start(body, jobs::archive, "backup")))
+                .post("/cancel", new ChangeHandler((_, _) -> cancelBackup()))
+                .post("/cancel-restore", new ChangeHandler((_, _) -> cancelRestore()))
                 .post("/stop", new ChangeHandler((_, body) -> stop(body)))
                 .post("/restore", new ChangeHandler((_, body) -> restore(body)));
     }
@@ -75,6 +78,18 @@ public final class BackupsService implements HttpService {
     private Done restore(String body) throws IOException {
         RestorePoint point = ReportJson.read(body, Target.class).point();
         return start(body, directory -> jobs.restore(directory, point), "restore");
+    }
+
+    private Done cancelBackup() {
+        jobs.cancelBackup();
+        return new Done("The backup is cancelled.");
+    }
+
+    private Done cancelRestore() {
+        jobs.cancelRestore();
+        return new Done(
+                "The restore is cancelled. vShards that were loaded keep their keys: FLUSHALL"
+                    + " removes them.");
     }
 
     private Done stop(String body) throws IOException {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groups the replicas that the node hosts
 /// @param subsystems subsystems of the node, in the order of their start
 /// @param mismatches a message for each group of the cluster whose replicas differ
+/// @param restore a message if a restore is incomplete; otherwise null
 public record ClusterInfo(
         String clusterId,
         long nodeId,
@@ -25,7 +26,8 @@ public record ClusterInfo(
         List<NodeReport.Node> nodes,
         List<Replica> groups,
         List<Subsystem> subsystems,
-        List<String> mismatches) {
+        List<String> mismatches,
+        @Nullable String restore) {
     /// One replica of this node.
     ///
     /// @param role `leader`, `follower`, `candidate` or `pre-candidate`

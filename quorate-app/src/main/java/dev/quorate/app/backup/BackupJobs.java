@@ -226,6 +226,39 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
+    /// Ends the backup that this node is writing, which leaves no files.
+    ///
+    /// @throws IllegalArgumentException if there is none
+    public void cancelBackup() {
+        if (!cancel("backup")) {
+            throw new IllegalArgumentException(
+                    "This node is not writing a backup: name the node that does, with --admin.");
+        }
+    }
+
+    /// Ends the cluster's incomplete restore, whichever node runs it. Blocks.
+    ///
+    /// @throws IllegalArgumentException if there is none, or the cluster does not answer
+    public void cancelRestore() {
+        boolean wasRunning = cancel("restore");
+        try {
+            if (!node.restore().cancel() && !wasRunning) {
+                throw new IllegalArgumentException("No restore is incomplete.");
+            }
+        } catch (WholeState.Failed failed) {
+            throw new IllegalArgumentException(
+                    "The restore is not cancelled yet: " + failed.getMessage() + ".", failed);
+        }
+    }
+
+    private synchronized boolean cancel(String kind) {
+        boolean isRunning = last.isRunning() && last.kind().equals(kind);
+        if (isRunning) {
+            counters.cancel(true);
+        }
+        return isRunning;
+    }
+
     private interface Work {
         String run() throws IOException;
     }
@@ -240,6 +273,7 @@ public final class BackupJobs implements AutoCloseable {
             throw new IllegalArgumentException("The directory must be an absolute path.");
         }
         counters.reset();
+        counters.cancel(false);
         last = BackupProgress.begun(kind, directory.toString());
         Thread.ofVirtual().name("quorate-" + kind).start(() -> run(work));
     }

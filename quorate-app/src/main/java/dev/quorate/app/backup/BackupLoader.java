@@ -1,32 +1,29 @@
 package dev.quorate.app.backup;
 
-import dev.quorate.kv.state.ExportRequest;
+import dev.quorate.kv.backup.StoreExport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a backup into a cluster without keys. Blocks.
 final class BackupLoader {
     private final Quorate node;
-    private final KeyGroups groups;
+    private final StoreExport groups;
     private final JobCounters counters;
 
     BackupLoader(Quorate node, JobCounters counters) {
         this.node = node;
         this.counters = counters;
-        groups = new KeyGroups(node);
+        groups = new StoreExport(node);
     }
 
     /// Loads a backup. Verifies all checksums first.
@@ -34,18 +31,19 @@ final class BackupLoader {
     /// @return a sentence with the result
     String load(BackupDirectory source) throws IOException {
         BackupDirectory.Content content = source.verified();
+        counters.requireWanted();
         counters.keys(content.keys());
         StateRestore restore = node.restore();
-        long number = restore.begin(content.id(), this::requireEmpty);
+        long number = restore.begin(content.id(), groups::requireEmpty);
         String users = restoreUsers(source.users(content), number);
         VShardWorkers.forAll(
-                VShardWorkers.all(),
+                VShardId.all(),
                 vshard -> {
                     load(source, content, restore, number, vshard);
                     counters.addVShards(1);
                     return "";
                 });
-        restore.end();
+        restore.end(content.id(), number);
         return "Backup %s is restored: %d keys. It is of cluster %s, as of %s.%s"
                 .formatted(content.id(), content.keys(), content.cluster(), content.time(), users);
     }
@@ -58,16 +56,17 @@ final class BackupLoader {
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
         BackupDirectory.Content content = source.verified();
+        counters.requireWanted();
         counters.keys(content.keys());
         StateRestore restore = node.restore();
         SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
-        long number = restore.begin(name, this::requireEmpty);
+        long number = restore.begin(name, groups::requireEmpty);
         String users = restoreUsers(saved, number);
         long[] pieces = new long[VShardId.COUNT];
         VShardWorkers.forAll(
-                VShardWorkers.all(),
+                VShardId.all(),
                 vshard -> {
                     pieces[vshard.value()] = -1;
                     if (restore.isLoading(number, vshard)) {
@@ -83,7 +82,7 @@ final class BackupLoader {
             changes.load(in, untilMicros);
         }
         VShardWorkers.forAll(
-                VShardWorkers.all(),
+                VShardId.all(),
                 vshard -> {
                     if (changes.end(vshard)) {
                         restore.activate(number, vshard, untilMicros);
@@ -91,7 +90,7 @@ final class BackupLoader {
                     counters.addVShards(1);
                     return "";
                 });
-        restore.end();
+        restore.end(name, number);
         return "The state of %s is restored, from backup %s and the changes after it.%s"
                 .formatted(moment, content.id(), users);
     }
@@ -112,19 +111,6 @@ final class BackupLoader {
             throws IOException {
         try (PieceReader in = source.open(content, vshard)) {
             restore.load(number, vshard, () -> pieces(in), content.stampMicros());
-        }
-    }
-
-    private void requireEmpty(List<GroupId> owners) {
-        long number = new SecureRandom().nextLong() >>> 1;
-        var opened = groups.open(number, owners).values();
-        groups.end(number, owners);
-        long found = opened.stream().mapToLong(ExportRequest.Opened::keys).sum();
-        if (found > 0) {
-            throw new BackupFailed(
-                    "this cluster has "
-                            + found
-                            + " keys: a backup can only be restored into a new cluster");
         }
     }
 

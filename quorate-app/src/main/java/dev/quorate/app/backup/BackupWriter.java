@@ -1,18 +1,16 @@
 package dev.quorate.app.backup;
 
-import dev.quorate.kv.state.ExportRequest;
+import dev.quorate.kv.backup.StoreExport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -25,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Writes a backup of all groups as they are at one moment. Blocks.
 final class BackupWriter {
     private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
+
     private static final int ATTEMPTS = 5;
 
     /// Names sort by time.
@@ -36,7 +34,7 @@ final class BackupWriter {
     private static final int PIECE_BYTES = 256 << 10;
 
     private final Quorate node;
-    private final KeyGroups groups;
+    private final StoreExport groups;
     private final JobCounters counters;
     private final @Nullable ChangeArchive archive;
 
@@ -45,13 +43,8 @@ final class BackupWriter {
         this.node = node;
         this.counters = counters;
         this.archive = archive;
-        groups = new KeyGroups(node);
+        groups = new StoreExport(node);
     }
-
-    /// All groups at one moment.
-    ///
-    /// @param owners the group of each vShard
-    private record Cut(long number, List<GroupId> owners, long keys, long stampMicros) {}
 
     /// Writes to a new directory in `parent`. What the latest backup there has, too, is not stored
     /// again.
@@ -71,8 +64,8 @@ final class BackupWriter {
         for (int attempt = 1; ; attempt++) {
             try {
                 return writeOnce(target, earlier);
-            } catch (BackupFailed failed) {
-                if (attempt == ATTEMPTS) {
+            } catch (WholeState.Failed failed) {
+                if (attempt == ATTEMPTS || node.restore().incomplete() != null) {
                     throw failed;
                 }
                 pause(attempt, failed);
@@ -86,27 +79,28 @@ final class BackupWriter {
         BackupDirectory target = unfinished.emptied();
         // before the cut: changes may be stored in the backup, too, but none may be missing
         ChangePosition changes = archive == null ? null : archive.position();
-        Cut cut = cut();
-        counters.keys(cut.keys());
-        try {
+        counters.requireWanted();
+        try (StoreExport.Cut cut = groups.cut()) {
+            counters.keys(cut.keysStored());
             Map<String, String> files = new ConcurrentSkipListMap<>();
             // the cut has confirmed this node's view of group 0
             target.writeUsers(SavedUsers.of(node.settings().all().now()), files);
             AtomicLong newBytes = new AtomicLong();
             VShardWorkers.forAll(
-                    VShardWorkers.all(),
+                    VShardId.all(),
                     vshard -> {
                         newBytes.addAndGet(target.write(vshard, rows(cut, vshard), earlier, files));
                         counters.addVShards(1);
                         return "";
                     });
+            counters.keys(cut.keysRead());
             String id = HexFormat.of().toHexDigits(cut.number());
             String cluster = node.view().cluster().toString();
             target.complete(
                     new BackupDirectory.Content(
                             id,
                             cluster,
-                            cut.keys(),
+                            cut.keysRead(),
                             cut.stampMicros(),
                             changes == null ? "" : changes.toString(),
                             files));
@@ -115,65 +109,22 @@ final class BackupWriter {
                 archive.backedUp(published, changes);
             }
             return "Backup %s has %d keys, and %,d bytes that the one before did not have: %s."
-                    .formatted(id, cut.keys(), newBytes.get(), published);
-        } finally {
-            groups.end(cut.number(), cut.owners());
+                    .formatted(id, cut.keysRead(), newBytes.get(), published);
         }
     }
 
-    private Cut cut() {
-        for (int attempt = 1; ; attempt++) {
-            // another one each time, since a group may still have the state of a failed attempt
-            long number = new SecureRandom().nextLong() >>> 1;
-            try {
-                return node.wholeState()
-                        .atOneMoment(PAUSE_MAX, owners -> open(number, List.copyOf(owners)));
-            } catch (WholeState.Failed failed) {
-                groups.end(number, node.view().groupOfVShard());
-                if (attempt == ATTEMPTS) {
-                    throw failed;
-                }
-                pause(attempt, failed);
-            }
-        }
-    }
-
-    /// Waits longer each time: vShards may be moving, or a group may elect a leader.
+    /// Waits longer each time: a group may elect a leader.
     private static void pause(int attempt, RuntimeException failed) {
         LOG.info("The backup begins again: {}", failed.getMessage());
         LockSupport.parkNanos(attempt * PAUSE_NANOS);
     }
 
-    private Cut open(long number, List<GroupId> owners) {
-        var opened = groups.open(number, owners).values();
-        long stampMicros =
-                opened.stream().mapToLong(ExportRequest.Opened::stampMicros).max().orElse(0);
-        long count = opened.stream().mapToLong(ExportRequest.Opened::keys).sum();
-        return new Cut(number, owners, count, stampMicros);
-    }
-
-    private BackupDirectory.Rows rows(Cut cut, VShardId vshard) {
-        GroupId group = cut.owners().get(vshard.value());
-        Bytes[] from = {Bytes.EMPTY};
-        boolean[] isLast = {false};
+    private BackupDirectory.Rows rows(StoreExport.Cut cut, VShardId vshard) {
+        Iterator<Bytes> pieces = cut.pieces(vshard, PIECE_BYTES);
         return () -> {
-            if (isLast[0]) {
-                return null;
-            }
-            ExportRequest.Page page =
-                    groups.read(
-                            group,
-                            new ExportRequest.Read(cut.number(), vshard, from[0], PIECE_BYTES));
-            if (!page.isKnown()) {
-                throw new BackupFailed(
-                        group
-                                + " does not have the state of that moment any more, since a node"
-                                + " has restarted or another one leads it: take the backup again");
-            }
-            from[0] = page.next();
-            isLast[0] = from[0].isEmpty();
-            counters.addBytes(page.rows().length());
-            return page.rows();
+            Bytes piece = pieces.hasNext() ? pieces.next() : null;
+            counters.addBytes(piece == null ? 0 : piece.length());
+            return piece;
         };
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.app.backup;
 
 import dev.quorate.node.Quorate;
+import dev.quorate.node.WholeState;
 import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,7 +165,7 @@ final class ChangeArchive implements AutoCloseable {
             while (closing.getCount() > 0) {
                 try {
                     follow();
-                } catch (BackupFailed | ChangesMissed expected) {
+                } catch (BackupFailed | ChangesMissed | WholeState.Failed expected) {
                     problem(String.valueOf(expected.getMessage()), null);
                 } catch (IOException | RuntimeException again) {
                     problem(explanation.apply(again), again);
@@ -212,7 +213,7 @@ final class ChangeArchive implements AutoCloseable {
                     if (round.isLast()) {
                         throw new ChangesMissed("clients write more than can be archived");
                     }
-                } catch (BackupFailed noAnswer) {
+                } catch (WholeState.Failed noAnswer) {
                     late = String.valueOf(noAnswer.getMessage());
                 }
                 synchronized (this) {

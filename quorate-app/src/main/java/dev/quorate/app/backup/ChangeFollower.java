@@ -1,5 +1,6 @@
 package dev.quorate.app.backup;
 
+import dev.quorate.kv.backup.StoreExport;
 import dev.quorate.kv.state.ExportRequest;
 import dev.quorate.kv.state.RowChange;
 import dev.quorate.node.ClusterView;
@@ -23,7 +24,7 @@ final class ChangeFollower {
     private static final int CHANGE_BYTES = 128;
 
     private final Quorate node;
-    private final KeyGroups groups;
+    private final StoreExport groups;
     private final long number = new SecureRandom().nextLong() >>> 1;
     private final long bytesMax;
     private final String restores;
@@ -54,7 +55,7 @@ final class ChangeFollower {
     ChangeFollower(Quorate node, long bytesMax) {
         this.node = node;
         this.bytesMax = bytesMax;
-        groups = new KeyGroups(node);
+        groups = new StoreExport(node);
         restores = node.restore().last();
         List<GroupId> all = all();
         if (all.isEmpty()) {

@@ -51,7 +51,7 @@ final class ChangeLoader {
         this.number = number;
         this.pieces = pieces.clone();
         this.counters = counters;
-        waiting = VShardWorkers.all().stream().map(_ -> new Waiting()).toList();
+        waiting = VShardId.all().stream().map(_ -> new Waiting()).toList();
     }
 
     /// Loads the changes up to a log time.

@@ -8,6 +8,19 @@ final class JobCounters {
     private final AtomicInteger vshards = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private volatile long keys;
+    private volatile boolean isCancelled;
+
+    /// Makes the job fail at its next progress, or lets a new one run.
+    void cancel(boolean cancelled) {
+        isCancelled = cancelled;
+    }
+
+    /// Fails if the job was cancelled.
+    void requireWanted() {
+        if (isCancelled) {
+            throw new BackupFailed("it was cancelled by an operator");
+        }
+    }
 
     void reset() {
         vshards.set(0);
@@ -16,10 +29,12 @@ final class JobCounters {
     }
 
     void addVShards(int count) {
+        requireWanted();
         vshards.addAndGet(count);
     }
 
     void addBytes(long count) {
+        requireWanted();
         bytes.addAndGet(count);
     }
 

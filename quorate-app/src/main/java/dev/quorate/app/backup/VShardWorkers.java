@@ -20,15 +20,6 @@ final class VShardWorkers {
         String run(VShardId vshard) throws IOException;
     }
 
-    /// All vShards.
-    static List<VShardId> all() {
-        List<VShardId> all = new ArrayList<>();
-        for (int i = 0; i < VShardId.COUNT; i++) {
-            all.add(new VShardId(i));
-        }
-        return all;
-    }
-
     /// Runs the work for each vShard, and ends at the first failure.
     ///
     /// @return the results in the same order

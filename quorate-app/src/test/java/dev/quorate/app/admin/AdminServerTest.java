@@ -365,7 +365,7 @@ class AdminServerTest {
         public ClusterInfo clusterInfo() {
             return new ClusterInfo(
                     "c", 1, 1, 1, "ready", "", true, true, List.of(), List.of(), List.of(),
-                    List.of());
+                    List.of(), null);
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.state.ExportRequest;
+import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
@@ -35,6 +36,11 @@ public final class StoreExport {
         this.state = state;
         this.groups = groups;
         this.scheduler = scheduler;
+    }
+
+    /// Creates an export through a running node.
+    public StoreExport(Quorate node) {
+        this(node.wholeState(), node::group, node.scheduler());
     }
 
     /// The state of all groups at one moment, which they keep until it is closed.

@@ -284,7 +284,7 @@ class CommandDispatcherTest {
                 pipeline.append(Client.encode("INCR", "n"));
             }
             fast.raw(pipeline.toString());
-            await().until(() -> cluster.submitted() == 4);
+            await().until(() -> cluster.submitted() == 1);
             assertThat(narrow.counters().commands()).isEqualTo(4);
 
             // when

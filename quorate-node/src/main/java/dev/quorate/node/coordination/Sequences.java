@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
@@ -21,8 +22,6 @@ import java.util.Map;
 public final class Sequences {
     /// How many numbers [#next] takes at a time.
     static final int BLOCK = 1_000;
-
-    private static final String KIND = "sequence";
 
     private final MetadataClient metadata;
     private final Map<String, Block> blocks = new HashMap<>();
@@ -57,13 +56,10 @@ public final class Sequences {
 
     /// Takes consecutive numbers of a sequence.
     public NumberRange take(String sequence, long count) {
-        RegistryKey key = new RegistryKey(KIND, sequence, "");
+        RegistryKey key = new RegistryKey(IssuedNumbers.SEQUENCE, sequence, "");
         return take(
                 count,
-                view -> {
-                    RegistryValue value = view.registry().value(key);
-                    return value == null ? 0 : Long.parseLong(value.content().toUtf8());
-                },
+                view -> IssuedNumbers.last(view, sequence),
                 (view, last) -> {
                     RegistryValue value = view.registry().value(key);
                     return new RegistryChange.Put(

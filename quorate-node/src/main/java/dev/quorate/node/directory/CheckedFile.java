@@ -78,7 +78,12 @@ final class CheckedFile {
     ///
     /// @throws StartRefused if the file is damaged or of another kind
     static DataInputStream read(Path file, String magic) {
-        Versioned found = readAny(file, magic);
+        return read(file, magic, CONTENT_BYTES_MAX);
+    }
+
+    /// The same with another limit of the size.
+    static DataInputStream read(Path file, String magic, int bytesMax) {
+        Versioned found = readAny(file, magic, bytesMax);
         if (found.version() != VERSION) {
             throw new StartRefused(
                     file
@@ -97,9 +102,13 @@ final class CheckedFile {
     ///
     /// @throws StartRefused if the file is damaged or of another kind
     static Versioned readAny(Path file, String magic) {
+        return readAny(file, magic, CONTENT_BYTES_MAX);
+    }
+
+    private static Versioned readAny(Path file, String magic, int bytesMax) {
         byte[] all;
         try {
-            if (Files.size(file) > CONTENT_BYTES_MAX) {
+            if (Files.size(file) > bytesMax) {
                 throw new StartRefused(file + " is damaged: it is too long");
             }
             all = Files.readAllBytes(file);

@@ -1,32 +1,33 @@
 package dev.quorate.node.recovery;
 
-import dev.quorate.core.ReplicaRecord;
+import dev.quorate.api.StateMachine;
+import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
-import dev.quorate.metadata.MetadataState;
 import dev.quorate.node.config.QuorateConfig.JournalSettings;
 import dev.quorate.node.directory.RecoveryMark;
 import dev.quorate.raft.Entry;
-import dev.quorate.raft.HardState;
-import dev.quorate.raft.Restored;
 import dev.quorate.recovery.GroupFinding;
 import dev.quorate.recovery.GroupStep;
+import dev.quorate.recovery.LogExtension;
+import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryPlan;
 import dev.quorate.recovery.RecoveryRefused;
-import dev.quorate.recovery.SurvivingReplica;
+import dev.quorate.recovery.Survivors;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.Journal;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.types.ReplicaId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Recovers a cluster that lost the majority of a group for ever.
@@ -35,21 +36,23 @@ import org.jspecify.annotations.Nullable;
 /// it after the last. Repeated after a crash, it continues with that decision, and writes nothing
 /// twice.
 public final class ClusterRecovery {
-    private static final int ENTRIES_AT_ONCE = 4096;
+    /// Memory for the data that is copied between groups.
+    private static final long COPY_BYTES_MAX =
+            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
 
     private final List<SurvivingNode> nodes;
     private final StoppedMachines machines;
-    private final RecoveryPlan plan;
+    private final RecoveryDecision decision;
     private final @Nullable RecoveryMark begun;
 
     private ClusterRecovery(
             List<SurvivingNode> nodes,
             StoppedMachines machines,
-            RecoveryPlan plan,
+            RecoveryDecision decision,
             @Nullable RecoveryMark begun) {
         this.nodes = nodes;
         this.machines = machines;
-        this.plan = plan;
+        this.decision = decision;
         this.begun = begun;
     }
 
@@ -58,29 +61,63 @@ public final class ClusterRecovery {
     /// @throws RecoveryRefused if the cluster cannot be recovered from them
     public static ClusterRecovery read(List<Path> directories, StoppedMachines machines) {
         List<SurvivingNode> nodes =
-                directories.stream().map(root -> new SurvivingNode(root, machines)).toList();
+                directories.stream().map(root -> new SurvivingNode(root)).toList();
         requireOneCluster(nodes);
         for (SurvivingNode node : nodes) {
             if (Files.exists(node.directory().recovery())) {
                 RecoveryMark begun = RecoveryMark.load(node.directory().recovery());
-                RecoveryPlan decided = new RecoveryPlan(List.of(), List.of(), begun.steps());
-                return new ClusterRecovery(nodes, machines, decided, begun);
+
+                return new ClusterRecovery(nodes, machines, begun.decision(), begun);
             }
         }
-        List<SurvivingReplica> replicas =
-                nodes.stream().flatMap(node -> node.replicas().stream()).toList();
-        RecoveryPlan plan =
-                RecoveryPlan.of(
-                        metadata(nodes, replicas),
-                        nodes.stream().map(node -> node.catalog().self()).toList(),
-                        replicas);
-        return new ClusterRecovery(nodes, machines, plan, /* begun= */ null);
+        RecoveryDecision decision =
+                RecoveryDecision.of(
+                        new Directories(nodes, machines), RecoveryPlan.INDEX_GAP, COPY_BYTES_MAX);
+        return new ClusterRecovery(nodes, machines, decision, /* begun= */ null);
+    }
+
+    private record Directories(List<SurvivingNode> all, StoppedMachines machines)
+            implements Survivors {
+        @Override
+        public List<NodeId> nodes() {
+            return all.stream().map(node -> node.catalog().self()).toList();
+        }
+
+        @Override
+        public List<StoredReplica> stored(NodeId id) {
+            return node(all, id).journal().replicas();
+        }
+
+        @Override
+        public @Nullable MetadataSnapshot savedMetadata(NodeId id) {
+            return node(all, id).directory().metadata().load();
+        }
+
+        @Override
+        public List<Entry> read(NodeId id, GroupId group, long fromIndex) {
+            return node(all, id).journal().read(group, fromIndex, 64 << 10);
+        }
+
+        @Override
+        public StateMachine scratch(NodeId id, GroupId group) {
+            return machines.scratch(node(all, id).config(), group);
+        }
+
+        @Override
+        public StateMachine blank(GroupId group) {
+            return machines.blank(group);
+        }
+    }
+
+    /// The whole decision; without findings if an earlier recovery was interrupted.
+    public RecoveryDecision decision() {
+        return decision;
     }
 
     /// What remains of each group, and which nodes will be removed; only the steps if an earlier
     /// recovery was interrupted.
     public RecoveryPlan plan() {
-        return plan;
+        return decision.plan();
     }
 
     /// Whether an earlier recovery was interrupted, which [#apply] completes.
@@ -91,10 +128,7 @@ public final class ClusterRecovery {
     /// Log time of the last entry of a group that is certainly there, in microseconds since the
     /// epoch; 0 if unknown.
     public long certainMicros(GroupFinding finding) {
-        SurvivingReplica best = finding.best();
-        return best == null
-                ? 0
-                : node(best.node()).stampMicros(finding.group(), finding.certainIndex());
+        return finding.certainMicros(new Directories(nodes, machines));
     }
 
     /// Recovers the cluster. Afterwards its nodes can be started.
@@ -103,11 +137,13 @@ public final class ClusterRecovery {
     /// @return the copies of the directories before the first change
     public List<Path> apply(long nowMillis) throws IOException {
         ClusterId cluster = nodes.getFirst().catalog().cluster();
-        RecoveryMark mark =
-                begun == null ? new RecoveryMark(cluster, nowMillis, plan.steps()) : begun;
-        for (GroupStep step : mark.steps()) {
-            node(step.leader().node());
+        RecoveryMark mark = begun == null ? new RecoveryMark(cluster, nowMillis, decision) : begun;
+        plan().steps().forEach(step -> node(step.leader().node()));
+        for (LogExtension extension : decision.extensions()) {
+            node(extension.node());
+            extension.followers().keySet().forEach(this::node);
         }
+        machines.release();
         for (SurvivingNode node : nodes) {
             mark.save(node.directory().recovery());
         }
@@ -115,91 +151,35 @@ public final class ClusterRecovery {
         for (SurvivingNode node : nodes) {
             copies.add(DirectoryCopy.make(node.directory().root(), mark.decidedMillis()));
         }
-        for (SurvivingNode node : nodes) {
-            change(node, mark.steps());
+        for (GroupStep step : plan().steps()) {
+            // the node may have had an earlier replica of a group that is lost
+            if (step.isNew() && !step.group().equals(GroupId.METADATA)) {
+                machines.discard(node(step.leader().node()).config(), step.group());
+            }
         }
+        write(new TreeMap<>());
         for (SurvivingNode node : nodes) {
             RecoveryMark.delete(node.directory().recovery());
         }
         return copies;
     }
 
-    private void change(SurvivingNode node, List<GroupStep> steps) {
-        NodeId self = node.catalog().self();
-        for (GroupStep step : steps) {
-            // the node may have had an earlier replica of a group that is lost
-            if (step.isNew()
-                    && step.leader().node().equals(self)
-                    && !step.group().equals(GroupId.METADATA)) {
-                machines.discard(node.config(), step.group());
-            }
+    /// Opens the remaining journals, and writes to all.
+    private void write(Map<NodeId, Journal> open) {
+        if (open.size() == nodes.size()) {
+            RecoveryWriter.write(
+                    decision, id -> Objects.requireNonNull(open.get(node(id).catalog().self())));
+            return;
         }
+        SurvivingNode node = nodes.get(open.size());
+        NodeId self = node.catalog().self();
         JournalSettings settings = node.config().journal();
         try (FileDisk disk = FileDisk.open(node.directory().journal(), settings.quotaBytes());
                 Journal journal =
                         Journal.open(disk, settings.options(node.catalog().cluster(), self))) {
-            for (GroupStep step : steps) {
-                if (step.leader().node().equals(self)) {
-                    write(journal, step);
-                }
-            }
+            open.put(self, journal);
+            write(open);
         }
-    }
-
-    public static void write(Journal journal, GroupStep step) {
-        GroupId group = step.group();
-        ReplicaId hosted = journal.hosted(group);
-        boolean isCreated = step.isNew() && !step.leader().replica().equals(hosted);
-        if (isCreated) {
-            if (hosted != null) {
-                journal.destroy(group, hosted); // the group had removed it
-            }
-            journal.create(
-                    new ReplicaRecord(group, step.leader().replica(), List.of(step.leader())));
-            journal.commit();
-        }
-        // the journal has recovered the log of the earlier replica
-        Restored log = isCreated ? Restored.NOTHING : recovered(journal, group);
-        LogPosition last =
-                log.terms().isEmpty()
-                        ? log.compacted()
-                        : new LogPosition(log.terms().getLast().term(), log.lastIndex());
-        long stampMicros = log.lastStampMicros();
-        HardState state =
-                new HardState(
-                        Math.max(step.configured().term(), log.hardState().term()),
-                        null,
-                        log.hardState().promisedNanos());
-        List<Entry> entries = step.after(last, stampMicros, ENTRIES_AT_ONCE);
-        while (!entries.isEmpty()) {
-            journal.append(group, state, entries);
-            journal.commit();
-            last = entries.getLast().position();
-            stampMicros = entries.getLast().stampMicros();
-            entries = step.after(last, stampMicros, ENTRIES_AT_ONCE);
-        }
-    }
-
-    private static Restored recovered(Journal journal, GroupId group) {
-        return journal.recovered().stream()
-                .filter(stored -> stored.replica().group().equals(group))
-                .map(StoredReplica::log)
-                .findFirst()
-                .orElse(Restored.NOTHING);
-    }
-
-    /// Group 0's state according to the best surviving log.
-    private static MetadataState metadata(
-            List<SurvivingNode> nodes, List<SurvivingReplica> replicas) {
-        List<SurvivingReplica> zero =
-                replicas.stream().filter(one -> one.group().equals(GroupId.METADATA)).toList();
-        SurvivingReplica best = GroupFinding.of(GroupId.METADATA, zero).best();
-        if (best == null) {
-            throw new RecoveryRefused(
-                    "none of these directories has a usable replica of the metadata (group 0);"
-                            + " add the directory of another surviving node, or restore a backup");
-        }
-        return node(nodes, best.node()).metadata();
     }
 
     private static void requireOneCluster(List<SurvivingNode> nodes) {

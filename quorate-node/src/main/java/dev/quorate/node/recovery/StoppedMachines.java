@@ -1,14 +1,20 @@
 package dev.quorate.node.recovery;
 
+import dev.quorate.api.StateMachine;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.types.GroupId;
-import java.util.List;
-import java.util.Map;
 
 /// The state machines of stopped nodes.
 public interface StoppedMachines {
-    /// The last entry of each group whose effects are durable.
-    Map<GroupId, Long> applied(QuorateConfig config, List<GroupId> groups);
+    /// Opens the durable state of a group. What is applied to it must not reach the disk. Several
+    /// may be open at a time.
+    StateMachine scratch(QuorateConfig config, GroupId group);
+
+    /// Like [#scratch], for a group without data.
+    StateMachine blank(GroupId group);
+
+    /// Closes the files that [#scratch] has opened.
+    void release();
 
     /// Deletes the state of a group, if there is one.
     void discard(QuorateConfig config, GroupId group);

@@ -61,7 +61,7 @@ class NewReplicaTest {
         for (int times = 0; times < 2; times++) { // repeated after a crash
             try (FileDisk disk = disk();
                     Journal journal = Journal.open(disk, OPTIONS)) {
-                ClusterRecovery.write(journal, step);
+                RecoveryWriter.write(journal, step);
             }
             requireOnly(step);
         }

@@ -1,0 +1,64 @@
+package dev.quorate.metadata;
+
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps sequence numbers and fencing tokens from being issued twice after a recovery has lost
+/// entries of group 0.
+///
+/// The lost entries may have begun sequences that no survivor has, so a floor applies to all of
+/// them.
+public final class IssuedNumbers {
+    /// Kind of the registry's values that hold the last number of a sequence.
+    public static final String SEQUENCE = "sequence";
+
+    /// More than the lost entries can have issued, unless an application takes ranges of this size.
+    private static final long GAP = 1L << 40;
+
+    private static final String FLOOR = "cluster.number-floor";
+
+    private IssuedNumbers() {}
+
+    /// The last number of a sequence that may have been issued.
+    public static long last(MetadataView view, String sequence) {
+        RegistryValue value = view.registry().value(new RegistryKey(SEQUENCE, sequence, ""));
+        return Math.max(
+                floor(view.settings()), value == null ? 0 : number(value.content().toUtf8()));
+    }
+
+    /// The fencing token of a value that the present entry creates.
+    static long token(MetadataDraft draft) {
+        return draft.index
+                + (draft.version < ClusterVersion.V4
+                        ? 0
+                        : Math.min(floor(draft.settings), Long.MAX_VALUE / 2));
+    }
+
+    /// The entries that skip all numbers that lost entries may have issued.
+    public static List<MetadataEntry> skipping(MetadataView view) {
+        long highest =
+                view.registry().values().stream()
+                        .filter(value -> value.key().kind().equals(SEQUENCE))
+                        .mapToLong(value -> number(value.content().toUtf8()))
+                        .reduce(floor(view.settings()), Math::max);
+        long surrogates = view.surrogateHighWater();
+        return List.of(
+                new MetadataEntry.SetClusterSetting(
+                        FLOOR, Long.toString(Math.addExact(highest, GAP))),
+                new MetadataEntry.SurrogateAlloc(surrogates, Math.addExact(surrogates, GAP)));
+    }
+
+    private static long floor(Map<String, String> settings) {
+        return number(settings.getOrDefault(FLOOR, "0"));
+    }
+
+    /// Settings are free text, which must not stop group 0.
+    private static long number(String text) {
+        try {
+            return Math.max(0, Long.parseLong(text));
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.quorate.recovery;
+
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Member;
+import java.util.List;
+
+/// Everything that a recovery does: the [RecoveryPlan] gives each group a leader, and further
+/// entries give each vShard one owner, end moves and restores, and skip numbers that may have been
+/// issued.
+///
+/// @param vshards what each vShard holds afterwards, ascending
+/// @param extensions none if there is nothing to recover
+/// @param dropped replicas of groups whose creation group 0 has lost; their data is copied to other
+///   groups
+public record RecoveryDecision(
+        RecoveryPlan plan,
+        List<VShardFinding> vshards,
+        List<LogExtension> extensions,
+        List<Dropped> dropped) {
+    /// A replica that ends.
+    public record Dropped(GroupId group, Member member) {}
+
+    public RecoveryDecision {
+        vshards = List.copyOf(vshards);
+        extensions = List.copyOf(extensions);
+        dropped = List.copyOf(dropped);
+    }
+
+    /// Whether anything is to be changed.
+    public boolean isNeeded() {
+        return !plan.steps().isEmpty() || !extensions.isEmpty();
+    }
+
+    /// Examines the survivors.
+    ///
+    /// @param indexGap see [RecoveryPlan#INDEX_GAP]
+    /// @param copyBytesMax memory for the data that is copied between groups
+    /// @throws RecoveryRefused if the cluster cannot be recovered from them
+    public static RecoveryDecision of(Survivors survivors, long indexGap, long copyBytesMax) {
+        return new RecoveryPlanner(survivors).decide(indexGap, copyBytesMax);
+    }
+}

@@ -1,0 +1,187 @@
+package dev.quorate.recovery;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.core.MetadataSnapshot;
+import dev.quorate.core.StoredReplica;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.RoutingChange;
+import dev.quorate.metadata.VShardMove;
+import dev.quorate.metadata.VShardMoves;
+import dev.quorate.raft.Entry;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Makes a [RecoveryDecision].
+final class RecoveryPlanner {
+    private final Survivors survivors;
+    private final List<SurvivingReplica> replicas = new ArrayList<>();
+    private final MetadataState metadata;
+    private final MetadataView view;
+
+    RecoveryPlanner(Survivors survivors) {
+        this.survivors = survivors;
+        for (NodeId node : survivors.nodes()) {
+            for (StoredReplica stored : survivors.stored(node)) {
+                replicas.add(
+                        new SurvivingReplica(
+                                node,
+                                stored,
+                                appliedIndex(survivors, node, stored.replica().group())));
+            }
+        }
+        SurvivingReplica zero =
+                GroupFinding.of(GroupId.METADATA, replicasOf(GroupId.METADATA)).best();
+        if (zero == null) {
+            throw new RecoveryRefused(
+                    "none of these directories has a usable replica of the metadata (group 0); add"
+                        + " the directory of another surviving node, or restore a backup");
+        }
+        metadata =
+                MetadataReplay.of(
+                        survivors.savedMetadata(zero.node()),
+                        from -> survivors.read(zero.node(), GroupId.METADATA, from));
+        view = metadata.view();
+    }
+
+    private static long appliedIndex(Survivors survivors, NodeId node, GroupId group) {
+        if (group.equals(GroupId.METADATA)) {
+            MetadataSnapshot saved = survivors.savedMetadata(node);
+            return saved == null ? 0 : saved.position().index();
+        }
+        try (StateMachine machine = survivors.scratch(node, group)) {
+            return machine.durableApplied();
+        }
+    }
+
+    private List<SurvivingReplica> replicasOf(GroupId group) {
+        return replicas.stream().filter(one -> one.group().equals(group)).toList();
+    }
+
+    RecoveryDecision decide(long indexGap, long copyBytesMax) {
+        RecoveryPlan first = RecoveryPlan.of(metadata, survivors.nodes(), replicas, indexGap);
+        try (SurvivingData data =
+                new SurvivingData(survivors, replicas, dataGroups(first), view, copyBytesMax)) {
+            boolean mayHaveMoved = view.version() >= ShardChange.VERSION && data.replay();
+            if (first.steps().isEmpty()
+                    && !(mayHaveMoved
+                            && first.lost().isEmpty()
+                            && OwnerRepair.isNeeded(view, data))) {
+                return new RecoveryDecision(first, asRouted(data), List.of(), List.of());
+            }
+            long lostIndexes = Math.max(0, data.lastEpoch() - view.index());
+            RecoveryPlan plan =
+                    RecoveryPlan.of(metadata, survivors.nodes(), replicas, indexGap + lostIndexes);
+            return decide(plan, data, mayHaveMoved);
+        }
+    }
+
+    private RecoveryDecision decide(RecoveryPlan plan, SurvivingData data, boolean mayHaveMoved) {
+        List<RecoveryDecision.Dropped> dropped =
+                replicas.stream()
+                        .filter(one -> one.group().compareTo(view.routing().nextGroup()) >= 0)
+                        .map(one -> new RecoveryDecision.Dropped(one.group(), one.member()))
+                        .toList();
+        if (!mayHaveMoved && !dropped.isEmpty()) {
+            throw new RecoveryRefused(
+                    "the surviving metadata does not know "
+                            + dropped.getFirst().group()
+                            + ": its split was lost; restore a backup");
+        }
+        LogTail zero = tail(plan, plan.finding(GroupId.METADATA));
+        Map<GroupId, LogTail> tails = new TreeMap<>();
+        List<MetadataEntry> entries = new ArrayList<>();
+        List<VShardFinding> vshards = asRouted(data);
+        if (mayHaveMoved) {
+            plan.findings().stream()
+                    .skip(1)
+                    .forEach(found -> tails.put(found.group(), tail(plan, found)));
+            OwnerRepair repair = new OwnerRepair(view, data, tails, zero.nextIndex());
+            vshards = repair.run();
+            endOperations(entries);
+            for (VShardId vshard : repair.reassigned()) {
+                entries.add(
+                        new RoutingChange.ReassignVShard(
+                                vshard,
+                                vshards.get(vshard.value()).group(),
+                                survivors.nodes().getFirst(),
+                                0));
+            }
+        }
+        if (!plan.finding(GroupId.METADATA).isComplete()) {
+            entries.addAll(IssuedNumbers.skipping(view));
+        }
+        if (!entries.isEmpty()) {
+            MetadataEntry batch = new MetadataEntry.Batch(entries);
+            NodeRemoval.requireAccepted(metadata, zero.nextIndex(), batch);
+            zero.add(Entry.Kind.COMMAND, MetadataCodec.encode(batch));
+        }
+        tails.put(GroupId.METADATA, zero);
+        return new RecoveryDecision(
+                plan, vshards, tails.values().stream().map(LogTail::extension).toList(), dropped);
+    }
+
+    /// The data groups of the plan, and those that only the survivors have.
+    private List<GroupFinding> dataGroups(RecoveryPlan plan) {
+        Stream<GroupFinding> unlisted =
+                replicas.stream()
+                        .map(SurvivingReplica::group)
+                        .distinct()
+                        .filter(group -> view.routing().group(group) == null)
+                        .map(group ->
+                                GroupFinding.of(
+                                        group,
+                                        replicasOf(group).stream()
+                                                .filter(one -> !one.hasLostState())
+                                                .toList()));
+        return Stream.concat(plan.findings().stream().skip(1), unlisted).toList();
+    }
+
+    private List<VShardFinding> asRouted(SurvivingData data) {
+        return VShardId.all().stream()
+                .map(vshard -> {
+                    GroupId group = Objects.requireNonNull(view.routing().groupOf(vshard));
+                    return new VShardFinding(vshard, group, data.certainMicros(group), null);
+                })
+                .toList();
+    }
+
+    private LogTail tail(RecoveryPlan plan, GroupFinding found) {
+        GroupStep step =
+                plan.steps().stream()
+                        .filter(one -> one.group().equals(found.group()))
+                        .findFirst()
+                        .orElse(null);
+        long lastMicros =
+                replicas.stream()
+                        .mapToLong(one -> one.stored().log().lastStampMicros())
+                        .max()
+                        .orElse(0);
+        GroupInfo info = Objects.requireNonNull(view.routing().group(found.group()));
+        return new LogTail(found, step, RecoveryPlan.of(info, replicas), lastMicros);
+    }
+
+    private void endOperations(List<MetadataEntry> entries) {
+        for (VShardMoves.Row move : view.vshardMoves().rows()) {
+            entries.add(new VShardMove.Cancel(move.vshard(), move.epoch()));
+            entries.add(new VShardMove.Cancelled(move.vshard(), move.epoch()));
+        }
+        RestoreState restore = RestoreState.in(view.settings());
+        if (restore != null) {
+            entries.add(restore.at(RestoreState.Stage.CANCELLED).stored());
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.recovery;
+
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.raft.Entry;
+import dev.quorate.session.EntryResult;
+import dev.quorate.session.SessionedMachine;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.shard.ShardTable;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/// The state of a surviving replica after entries of its log, on a scratch machine.
+final class ReplayedReplica implements AutoCloseable {
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /// The attempt under which a restore closes a vShard, which leaves its data.
+    private static final long CLOSED_BY_RESTORE = 1;
+
+    private final SessionedMachine state;
+    private final Predicate<VShardId> isFoundedHere;
+
+    /// @param isFoundedHere whether the state has had a vShard from the beginning
+    ReplayedReplica(StateMachine scratch, Predicate<VShardId> isFoundedHere) {
+        state = new SessionedMachine(scratch);
+        this.isFoundedHere = isFoundedHere;
+    }
+
+    /// Applies the replica's log up to an index.
+    ///
+    /// @param beforeHandOver receives a vShard and the index of the last applied entry, before an
+    ///   entry that may give it away
+    void replay(
+            Survivors survivors,
+            SurvivingReplica replica,
+            long lastIndex,
+            BiConsumer<VShardId, Long> beforeHandOver) {
+        for (long next = replica.appliedIndex() + 1; next <= lastIndex; ) {
+            List<Entry> entries = survivors.read(replica.node(), replica.group(), next);
+            if (entries.isEmpty()) {
+                throw new RecoveryRefused(
+                        "entry %d of %s cannot be read on %s: repeat this without that node"
+                                .formatted(next, replica.group(), replica.node()));
+            }
+            for (Entry entry :
+                    entries.subList(0, (int) Math.min(entries.size(), lastIndex - next + 1))) {
+                if (entry.kind() == Entry.Kind.SESSION_COMMAND
+                        && ShardChange.isOne(entry.payload())) {
+                    ShardChange step = ShardChange.decode(entry.payload()).step();
+                    if (step instanceof ShardChange.HandOver
+                            || step instanceof ShardChange.HandOverUnchanged) {
+                        beforeHandOver.accept(step.vshard(), next - 1);
+                    }
+                }
+                apply(entry);
+                next++;
+            }
+        }
+    }
+
+    List<EntryResult> apply(Entry entry) {
+        return state.apply(List.of(entry));
+    }
+
+    boolean isSharded() {
+        return state.machine() instanceof ShardedStateMachine;
+    }
+
+    ShardTable shards() {
+        return state.shards();
+    }
+
+    /// Whether the state has all data of a vShard, as its owner.
+    boolean owns(VShardId vshard) {
+        ShardRow row = shards().row(vshard);
+        return shards().isReadable(List.of(vshard), isFoundedHere)
+                || (row != null && row.holdsCopy(row.epoch(), CLOSED_BY_RESTORE, 0));
+    }
+
+    /// The steps that load a vShard's data into another group.
+    ///
+    /// @param counted receives the size of each
+    List<ShardChange> copy(ShardChange.Receive into, LongConsumer counted) {
+        List<ShardChange> loads = new ArrayList<>();
+        BiConsumer<Bytes, List<Remembered>> add =
+                (piece, results) -> {
+                    loads.add(
+                            new ShardChange.Load(
+                                    into.vshard(),
+                                    into.epoch(),
+                                    into.attempt(),
+                                    loads.size() + 1L,
+                                    piece,
+                                    results));
+                    counted.accept(loads.getLast().encode().length());
+                };
+        try (ShardedStateMachine.Copy copy =
+                ((ShardedStateMachine) state.machine()).copy(into.vshard())) {
+            ShardedStateMachine.Piece piece;
+            do {
+                piece = copy.next(PIECE_BYTES);
+                add.accept(piece.content(), List.of());
+            } while (!piece.isLast());
+        }
+        state.resultsOf(into.vshard()).forEach(result -> add.accept(Bytes.EMPTY, List.of(result)));
+        return loads;
+    }
+
+    @Override
+    public void close() {
+        state.machine().close();
+    }
+}

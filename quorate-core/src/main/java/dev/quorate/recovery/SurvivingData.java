@@ -1,0 +1,206 @@
+package dev.quorate.recovery;
+
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Founding;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Where the survivors have the data of each vShard, and up to which log time. Judged by the
+/// groups' own records (rule R17): group 0 and each group may have gone back to a different moment.
+final class SurvivingData implements AutoCloseable {
+    /// A group whose log, as it continues, has a vShard.
+    record Claim(GroupId group, long certainMicros, long epoch) {}
+
+    /// Data for another group.
+    record Salvage(NodeId node, long certainMicros, List<ShardChange> loads) {}
+
+    private final Survivors survivors;
+    private final List<SurvivingReplica> replicas;
+    private final int foundingGroups;
+    private final Map<GroupId, GroupFinding> findings = new TreeMap<>();
+    private final Map<GroupId, Long> certain = new TreeMap<>();
+    private final Map<GroupId, ReplayedReplica> states = new TreeMap<>();
+    private long roomBytes;
+
+    /// @param groups all data groups, also those that group 0 does not list
+    /// @param copyBytesMax memory for the data that is copied between groups
+    SurvivingData(
+            Survivors survivors,
+            List<SurvivingReplica> replicas,
+            List<GroupFinding> groups,
+            MetadataView view,
+            long copyBytesMax) {
+        this.survivors = survivors;
+        this.replicas = replicas;
+        foundingGroups =
+                Integer.parseInt(view.settings().getOrDefault(ClusterSettings.GROUPS, "1"));
+        roomBytes = copyBytesMax;
+        for (GroupFinding found : groups) {
+            findings.put(found.group(), found);
+            certain.put(
+                    found.group(),
+                    found.isComplete() ? VShardFinding.COMPLETE : found.certainMicros(survivors));
+        }
+    }
+
+    /// Applies the log with which each group continues.
+    ///
+    /// @return false if the machines cannot move vShards, or belong to another program
+    boolean replay() {
+        try {
+            for (GroupFinding found : findings.values()) {
+                SurvivingReplica best = found.best();
+                ReplayedReplica state =
+                        best == null
+                                ? new ReplayedReplica(survivors.blank(found.group()), _ -> false)
+                                : open(best);
+                states.put(found.group(), state);
+                if (best != null) {
+                    state.replay(survivors, best, best.last().index(), (_, _) -> {});
+                }
+            }
+            return states.values().stream().allMatch(ReplayedReplica::isSharded);
+        } catch (UnknownCommand _) {
+            return false;
+        }
+    }
+
+    private ReplayedReplica open(SurvivingReplica replica) {
+        return new ReplayedReplica(
+                survivors.scratch(replica.node(), replica.group()),
+                vshard -> Founding.groupOf(vshard, foundingGroups).equals(replica.group()));
+    }
+
+    ReplayedReplica state(GroupId group) {
+        return Objects.requireNonNull(states.get(group));
+    }
+
+    /// The log time up to which a group has all its entries.
+    long certainMicros(GroupId group) {
+        return certain.getOrDefault(group, 0L);
+    }
+
+    /// The highest epoch that any group has recorded.
+    long lastEpoch() {
+        return states.values().stream()
+                .mapToLong(state -> state.shards().lastEpoch())
+                .max()
+                .orElse(0);
+    }
+
+    /// The group with the most of a vShard's history; null if none has it.
+    @Nullable Claim claim(VShardId vshard) {
+        List<Claim> claims = new ArrayList<>();
+        states.forEach((group, state) -> {
+            ShardRow row = state.shards().row(vshard);
+            if (state.owns(vshard)) {
+                claims.add(new Claim(group, certainMicros(group), row == null ? 0 : row.epoch()));
+            } else if (row != null && row.state() == ShardRow.State.RECEIVING) {
+                states.keySet().forEach(source -> addHandedOver(source, group, row, claims));
+            }
+        });
+        return claims.stream()
+                .max(Comparator.comparingLong(Claim::certainMicros).thenComparingLong(Claim::epoch))
+                .orElse(null);
+    }
+
+    /// A copy that was not activated counts if it is the one that the source has handed over.
+    private void addHandedOver(
+            GroupId source, GroupId target, ShardRow received, List<Claim> claims) {
+        ShardRow sent = state(source).shards().row(received.vshard());
+        if (sent == null || !sent.isHandedOver(received.epoch())) {
+            return;
+        }
+        if (Math.min(certainMicros(source), certainMicros(target)) == VShardFinding.COMPLETE) {
+            claims.add(new Claim(target, VShardFinding.COMPLETE, sent.epoch()));
+        } else if (received.holdsCopy(sent.epoch(), sent.attempt(), sent.piecesSent())) {
+            claims.add(
+                    new Claim(
+                            target,
+                            Math.min(certainMicros(source), sent.stampMicros()),
+                            sent.epoch()));
+        }
+    }
+
+    /// Copies a vShard from a group that does not continue.
+    Salvage salvage(Claim claim, ShardChange.Receive into) {
+        NodeId node = Objects.requireNonNull(finding(claim.group()).best()).node();
+        return new Salvage(node, claim.certainMicros(), state(claim.group()).copy(into, this::use));
+    }
+
+    private GroupFinding finding(GroupId group) {
+        return Objects.requireNonNull(findings.get(group));
+    }
+
+    /// The latest earlier copies of vShards that no group has: in replicas that lag, or have not
+    /// made a hand-over durable.
+    Map<VShardId, Salvage> olderCopies(Map<VShardId, ShardChange.Receive> wanted) {
+        Map<VShardId, Salvage> found = new TreeMap<>();
+        for (SurvivingReplica replica : replicas) {
+            GroupFinding group = findings.get(replica.group());
+            if (wanted.isEmpty()
+                    || group == null
+                    || replica.isInstalling()
+                    || replica.hasLostState()) {
+                continue;
+            }
+            // other entries may be writes that were refused
+            long lastIndex =
+                    Math.max(
+                            replica.committedIndex(),
+                            group.best() == null ? 0 : replica.commonIndex(group.best()));
+            try (ReplayedReplica state = open(replica)) {
+                BiConsumer<VShardId, Long> offer =
+                        (vshard, index) -> {
+                            ShardChange.Receive into = wanted.get(vshard);
+                            if (into != null && state.owns(vshard)) {
+                                long micros =
+                                        Math.min(
+                                                certainMicros(replica.group()),
+                                                replica.stampMicros(survivors, index));
+                                found.compute(
+                                        vshard,
+                                        (_, before) ->
+                                                before != null && before.certainMicros() >= micros
+                                                        ? before
+                                                        : new Salvage(
+                                                                replica.node(),
+                                                                micros,
+                                                                state.copy(into, this::use)));
+                            }
+                        };
+                state.replay(survivors, replica, lastIndex, offer);
+                wanted.keySet().forEach(vshard -> offer.accept(vshard, lastIndex));
+            }
+        }
+        return found;
+    }
+
+    private void use(long bytes) {
+        roomBytes -= bytes;
+        if (roomBytes < 0) {
+            throw new RecoveryRefused(
+                    "the vShards that must be copied from other groups do not fit into an eighth of"
+                        + " the heap, or into 1 GiB: repeat this with QUORATE_JAVA_OPTS=-Xmx8g, or"
+                        + " restore a backup");
+        }
+    }
+
+    @Override
+    public void close() {
+        states.values().forEach(ReplayedReplica::close);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.quorate.kv.engine;
+
+import dev.quorate.app.admin.VShardsDocument.Load;
+import dev.quorate.types.Bytes;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads another engine and keeps all changes in memory, to try entries without changing the store.
+/// Takes no snapshots. Not thread-safe.
+public final class ScratchEngine implements Engine {
+    private final Engine stored;
+    private final UnwrittenRows changes = new UnwrittenRows();
+    private long lastWrite;
+
+    /// Creates a view of an engine, which remains open when this one is closed.
+    public ScratchEngine(Engine stored) {
+        this.stored = stored;
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return changes.get(key, unchanged -> Optional.ofNullable(stored.get(unchanged)))
+                .orElse(null);
+    }
+
+    @Override
+    public void scan(Bytes from, Bytes to, Visitor visitor) {
+        RowMerge.scan(stored, changes.sorted(), from, to, visitor);
+    }
+
+    @Override
+    public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+        RowMerge.scanBack(stored, changes.sorted(), from, to, visitor);
+    }
+
+    @Override
+    public long write(WriteSet rows) {
+        rows.rows().forEach(changes::put);
+        return ++lastWrite;
+    }
+
+    /// Does nothing: a machine removes only ranges that it does not read, which are left from
+    /// snapshots.
+    @Override
+    public long removeRange(Bytes from, Bytes to) {
+        return ++lastWrite;
+    }
+
+    @Override
+    public void flush(long upTo) {}
+
+    @Override
+    public void requireKept(long write) {}
+
+    @Override
+    public long lastWrite() {
+        return lastWrite;
+    }
+
+    @Override
+    public boolean persistent() {
+        return stored.persistent();
+    }
+
+    @Override
+    public View view() {
+        throw new IllegalStateException("a scratch engine takes no snapshots");
+    }
+
+    @Override
+    public Load load() {
+        throw new IllegalStateException("a scratch engine loads no snapshots");
+    }
+
+    @Override
+    public void close() {
+        changes.clear();
+    }
+}

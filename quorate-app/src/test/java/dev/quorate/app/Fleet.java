@@ -10,7 +10,11 @@ import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.node.Founders;
+import dev.quorate.node.config.QuorateConfig;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import redis.clients.jedis.JedisCluster;
 
 /// A cluster of node processes, usually three, which tests start, kill and configure individually.
@@ -57,9 +62,15 @@ final class Fleet implements AutoCloseable {
     ///
     /// @param options of its command `init`
     Fleet(Path directory, ReleasedProgram founder, String... options) throws IOException {
+        this(directory, NODES, founder, options);
+    }
+
+    /// The same for another number of nodes.
+    Fleet(Path directory, int count, ReleasedProgram founder, String... options)
+            throws IOException {
         List<String> command = new ArrayList<>(List.of("init", "--dir", directory.toString()));
         command.addAll(List.of(options));
-        for (int i = 1; i <= NODES; i++) {
+        for (int i = 1; i <= count; i++) {
             String redis = "127.0.0.1:" + ports.any();
             String admin = "127.0.0.1:" + ports.any();
             command.addAll(
@@ -68,6 +79,43 @@ final class Fleet implements AutoCloseable {
             nodes.add(new ReadyFile.Node(i, 0, redis, "", "http://" + admin, home));
         }
         founder.run(command);
+    }
+
+    /// Gives a node a port for clients without cluster support, from its next start on.
+    ///
+    /// @return its address
+    String addPlainPort(int i) throws IOException {
+        String address = "127.0.0.1:" + ports.any();
+        Path file = home(i).resolve(QuorateConfig.FILE);
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replace("[redis]\n", "[redis]\nplain = \"" + address + "\"\n"));
+        return address;
+    }
+
+    /// The end of a command.
+    record Ran(int exitCode, String out, String errors) {
+        /// The output, if the exit code is this one.
+        String expect(int expected) {
+            assertThat(exitCode).as("%s%s", out, errors).isEqualTo(expected);
+            return out;
+        }
+    }
+
+    /// Runs a command of `quorate` against a node.
+    Ran run(int i, String... arguments) {
+        String[] all =
+                Stream.concat(Stream.of(arguments), Stream.of("--dir", home(i).toString()))
+                        .toArray(String[]::new);
+        StringWriter out = new StringWriter();
+        StringWriter errors = new StringWriter();
+        int exitCode =
+                Main.commandLine(all)
+                        .setOut(new PrintWriter(out))
+                        .setErr(new PrintWriter(errors))
+                        .execute(all);
+        return new Ran(exitCode, out.toString(), errors.toString());
     }
 
     void startAll() throws IOException {

@@ -18,12 +18,24 @@ import java.util.stream.Stream;
 final class ReleasedProgram {
     private static final String OWN_JARS = "quorate-";
 
-    private final Path jar;
+    private final String programPath;
+    private final boolean hasLibraries;
 
     /// @param version the commit that was released
     ReleasedProgram(String version) {
-        jar = Path.of("..", "released", version + ".jar").toAbsolutePath().normalize();
+        Path jar = Path.of("..", "released", version + ".jar").toAbsolutePath().normalize();
         assertThat(jar).exists();
+        programPath = jar.toString();
+        hasLibraries = false;
+    }
+
+    /// A release with its own libraries.
+    ///
+    /// @param target the directory `quorate-app/target` of its build
+    ReleasedProgram(Path target) {
+        assertThat(target.resolve("lib")).isDirectory();
+        programPath = target.resolve("*") + File.pathSeparator + target.resolve("lib/*");
+        hasLibraries = true;
     }
 
     /// Runs a command of `quorate`, which must succeed.
@@ -45,7 +57,8 @@ final class ReleasedProgram {
         // belongs to the current classes
         command.removeIf(option -> option.startsWith("-XX:AOTCache="));
         int classPath = command.indexOf("-cp") + 1;
-        command.set(classPath, jar + libraries(command.get(classPath)));
+        command.set(
+                classPath, programPath + (hasLibraries ? "" : libraries(command.get(classPath))));
         return command;
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.types.ClusterVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -41,9 +42,11 @@ class RollingUpgradeIT {
                 load.awaitMore(100);
                 upgradeEachNode(fleet, load);
                 returnAndUpgradeAgain(fleet, load);
+                assertThat(fleet.run(1, "check").errors()).contains("finalize the upgrade");
                 assertThat(upgrade(fleet, "finalize")).contains("older builds are refused");
                 load.awaitMore(100);
                 verifyEachNode(fleet, load);
+                fleet.run(1, "check").expect(0);
             }
             verifyThatTheReleasedBuildIsRefused(fleet);
         }
@@ -95,11 +98,16 @@ class RollingUpgradeIT {
         Path catalog = new NodeDirectory(fleet.home(3)).catalog();
         await("node 3 has saved the cluster version")
                 .atMost(TIMEOUT)
-                .until(() -> ClusterCatalog.load(catalog).clusterVersion() > 1);
+                .until(() ->
+                        ClusterCatalog.load(catalog).clusterVersion() == ClusterVersion.LATEST);
         fleet.stop(3);
         fleet.launch(3, RELEASED);
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();
-        assertThat(fleet.lastOutput(3)).contains("catalog has format 3; this build reads format 1");
+        assertThat(fleet.lastOutput(3))
+                .contains(
+                        "catalog has format "
+                                + ClusterVersion.LATEST
+                                + "; this build reads format 1");
     }
 
     private static void awaitStatus(Fleet fleet, String sentence) {

@@ -67,7 +67,7 @@ public final class GroupChecker {
             }
         } else {
             states = null;
-            if (steps == null || steps.id() != repair.id()) {
+            if (steps == null || !steps.areFor(repair)) {
                 steps = new RepairSteps(group, proposals, repair);
             }
             steps.advance();

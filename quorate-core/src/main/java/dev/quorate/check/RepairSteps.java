@@ -20,6 +20,7 @@ final class RepairSteps {
     private final LedGroup group;
     private final CheckProposals proposals;
     private final Repair repair;
+    private final List<NodeId> nodes;
     private final ReplicaPoll copies;
     private int transfers;
     private long transferAtNanos;
@@ -30,18 +31,18 @@ final class RepairSteps {
         this.group = group;
         this.proposals = proposals;
         this.repair = repair;
+        nodes = group.nodes();
         List<NodeId> others =
-                group.nodes().stream()
-                        .filter(node -> !node.equals(repair.source().node()))
-                        .toList();
+                nodes.stream().filter(node -> !node.equals(repair.source().node())).toList();
         copies =
                 new ReplicaPoll(
                         group, new AskCopy(repair.id()), others, /* awaitsRebuilds= */ true);
         transferAtNanos = group.now().nanos();
     }
 
-    long id() {
-        return repair.id();
+    /// Whether these steps still serve a repair: a new member has no copy of its state yet.
+    boolean areFor(Repair current) {
+        return current.id() == repair.id() && nodes.equals(group.nodes());
     }
 
     void received(NodeId from, Response response) {

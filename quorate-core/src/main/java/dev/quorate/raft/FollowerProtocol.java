@@ -19,7 +19,7 @@ import java.util.List;
 final class FollowerProtocol {
     /// If the state machine has stopped, the log may grow to this multiple of the retained entries.
     /// Then the follower accepts no more, and needs a snapshot (rule R9).
-    private static final int STOPPED_FACTOR = 4;
+    static final int STOPPED_FACTOR = 4;
 
     /// Entries stamped far ahead are refused for this many election timeouts, by whichever leader.
     private static final int REFUSAL_TIMEOUTS = 20;

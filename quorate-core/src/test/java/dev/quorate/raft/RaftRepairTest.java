@@ -20,6 +20,7 @@ import dev.quorate.raft.RaftMessage.SnapshotOffer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.LogPosition;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Repair by a snapshot: of a state machine that has stopped, or of an installation that has failed
@@ -215,6 +216,22 @@ class RaftRepairTest {
         // and continues with the log after it
         follower.step(new RaftInput.Persisted(101));
         assertThat(follower.effects).contains(new RaftEffect.Apply(List.of(entry(1, 3, "c"))));
+    }
+
+    @Test
+    void aStoppedReplicaExceedsItsLimitOnlyUntilANewLeaderHasCommitted() {
+        RaftDriver follower = RaftDriver.fresh().step(new RaftInput.ApplyStopped());
+        int full = FollowerProtocol.STOPPED_FACTOR * RaftConfig.Limits.DEFAULT.retainEntries() + 1;
+        Entry[] many =
+                IntStream.rangeClosed(1, full).mapToObj(i -> entry(1, i, "")).toArray(Entry[]::new);
+        follower.receive(N2, append(1, LogPosition.ZERO, full, many)).persistAll();
+        LogPosition end = new LogPosition(1, full);
+
+        follower.receive(N2, append(1, end, full, entry(1, full + 1L, "refused"))).persistAll();
+        assertThat(follower.raft.lastPosition()).isEqualTo(end);
+
+        follower.receive(N2, append(2, end, 0, entry(2, full + 1L, "needed"))).persistAll();
+        assertThat(follower.raft.lastPosition()).isEqualTo(new LogPosition(2, full + 1L));
     }
 
     @Test

@@ -37,7 +37,8 @@ public record NodeStatus(
     /// @param learners the nodes that receive its log without a vote
     /// @param firstIndex the first entry in this replica's log
     /// @param lastIndex the last entry in this replica's log
-    /// @param trouble why this replica makes no progress; empty if it does
+    /// @param trouble why this replica makes no progress, or how the group's replicas differ;
+    ///   otherwise empty
     public record Group(
             GroupId id,
             String role,

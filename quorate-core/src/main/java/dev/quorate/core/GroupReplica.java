@@ -323,6 +323,7 @@ final class GroupReplica {
         applyStopped = null;
         wentBack();
         step(new RaftInput.ApplyResumed());
+        turn.trace(new Trace.ApplyResumed(id()));
         return true;
     }
 

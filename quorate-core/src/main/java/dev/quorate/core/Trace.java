@@ -36,6 +36,9 @@ public sealed interface Trace {
     /// The state machine of a group has stopped on this node; an operator must act.
     record ApplyStopped(GroupId group, String cause) implements Trace {}
 
+    /// A state machine that a repair had stopped continues with its own state.
+    record ApplyResumed(GroupId group) implements Trace {}
+
     /// The replicas of a group that this node leads differ; an operator must act.
     record ReplicasDiffer(GroupId group, List<Mismatch> mismatches) implements Trace {}
 

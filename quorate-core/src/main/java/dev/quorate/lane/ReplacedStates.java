@@ -2,8 +2,6 @@ package dev.quorate.lane;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage.Finding;
-import dev.quorate.check.CheckMessage.Stage;
-import dev.quorate.check.CheckMessage.Unable;
 import dev.quorate.types.GroupId;
 import java.util.function.Supplier;
 
@@ -13,6 +11,6 @@ public interface ReplacedStates {
     /// wait for it.
     ///
     /// @param state called on the caller's thread, if at all
-    /// @return [Stage#COPIED] once the copy is durable, [Stage#WORKING] before, or [Unable]
+    /// @return `COPIED` once the copy is durable, `WORKING` before, or `Unable`
     Finding keep(GroupId group, long number, Supplier<StateMachine.Checkpoint> state);
 }

@@ -329,6 +329,7 @@ final class Reactor implements RequestQueue {
             case Trace.InvariantBroken(var group, _) ->
                     parts.view().groupStopped(group, "a consensus invariant is broken");
             case Trace.SnapshotInstalled(var group, _, _) -> parts.view().groupRestored(group);
+            case Trace.ApplyResumed(var group) -> parts.view().groupRestored(group);
             case Trace.ReplicaDestroyed(var group, _) -> parts.view().groupRestored(group);
             case Trace.ReplicaCreated(var replica) -> parts.view().groupRestored(replica.group());
             case Trace _ -> {}

@@ -39,6 +39,7 @@ final class TraceLog {
                     Trace.ReplicaCreated _,
                     Trace.ReplicaDestroyed _,
                     Trace.SnapshotInstalled _,
+                    Trace.ApplyResumed _,
                     Trace.NodeDismissed _,
                     Trace.NodeTurnedAway _,
                     Trace.Founded _ ->
@@ -121,6 +122,8 @@ final class TraceLog {
                     "apply of " + group + " has stopped on this node: " + cause;
             case Trace.ReplicasDiffer(var group, var mismatches) ->
                     Mismatch.message(group, mismatches);
+            case Trace.ApplyResumed(var group) ->
+                    "apply of " + group + " continues: this node is the source of a new repair";
             case Trace.Founded(int groups, int nodes) ->
                     "the cluster is founded: " + groups + " groups on " + nodes + " nodes";
             case Trace.NodeDismissed(var state) ->

@@ -349,6 +349,7 @@ final class Invariants {
                     quarantined(node, lost.group(), lost.replica());
             case Trace.SnapshotInstalled _ -> snapshotsInstalled++;
             case Trace.SteppedDown _,
+                    Trace.ApplyResumed _,
                     Trace.ReplicaCreated _,
                     Trace.ReplicaDestroyed _,
                     Trace.SnapshotFailed _,

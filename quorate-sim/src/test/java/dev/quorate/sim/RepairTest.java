@@ -72,7 +72,7 @@ class RepairTest {
     }
 
     @Test
-    void theSourceStaysAMemberUntilItsStateWasCopied() {
+    void theSourceCanBeMovedAwayDuringItsRepair() {
         sim.repairs.repair(source);
         awaitPhase(Repair.Phase.REPLACING);
         sim.place(GROUP, ALL.stream().filter(node -> !node.equals(source)).toArray(NodeId[]::new))

@@ -1,3 +1,4 @@
+import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.sim.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -22,6 +24,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Attack {
     static final String KILLED = "KILLED ";
     static final String SURVIVED = "SURVIVED";
+
+    /// Begins the name of a scenario of the store, where that of a package may stand.
+    static final String STORE = "sim-";
+
+    /// Seeds of the store for each round: some of its bugs need hundreds.
+    private static final int STORE_SEEDS = 50;
+
     static final String HANGS = "HANGS";
     static final String STOP_AT_FIRST = "stop";
     static final String REPORT_ALL = "report";
@@ -29,7 +38,8 @@ final class Attack {
     /// Packages with tests worth running for every change, per module.
     private static final Map<String, List<String>> PACKAGES =
             Map.of(
-                    "quorate-core", List.of("raft", "session", "core", "placement"),
+                    "quorate-core",
+                            List.of("raft", "session", "shard", "check", "core", "placement"),
                     "quorate-storage", List.of("storage"));
 
     private final boolean stopAtFirst;
@@ -49,12 +59,27 @@ final class Attack {
                 new Attack(
                         arguments[4].equals(STOP_AT_FIRST),
                         new HashSet<>(Files.readAllLines(Path.of(arguments[5]))));
-        List<String> packages = PACKAGES.get(module);
-        attack.test(first);
-        packages.stream().filter(name -> !name.equals(first)).forEach(attack::test);
-        attack.simulate(firstSeed, rounds);
+        if (first.startsWith(STORE)) {
+            attack.simulateStore(
+                    StoreScenario.named(first.substring(STORE.length())),
+                    firstSeed,
+                    attack.stopAtFirst ? rounds * STORE_SEEDS : rounds);
+        } else {
+            attack.test(first);
+        }
+        if (isOfRaft(module, first)) {
+            PACKAGES.get(module).stream().filter(name -> !name.equals(first)).forEach(attack::test);
+            attack.simulate(firstSeed, rounds);
+        }
         System.out.println(SURVIVED);
         Runtime.getRuntime().halt(0);
+    }
+
+    /// Whether changes in a package are also attacked by the tests around it, and by all scenarios
+    /// of Raft.
+    static boolean isOfRaft(String module, String packageName) {
+        return PACKAGES.containsKey(module)
+                && (packageName.equals("none") || PACKAGES.get(module).contains(packageName));
     }
 
     private void killed(String killer) {
@@ -77,8 +102,7 @@ final class Attack {
                         .build(),
                 new TestExecutionListener() {
                     @Override
-                    public void executionFinished(
-                            TestIdentifier test, TestExecutionResult result) {
+                    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
                         if (result.getStatus() == TestExecutionResult.Status.FAILED) {
                             result.getThrowable().ifPresent(Throwable::printStackTrace);
                             killed(name(test));
@@ -116,13 +140,32 @@ final class Attack {
         }
     }
 
+    private void simulateStore(StoreScenario scenario, long firstSeed, int seeds)
+            throws IOException {
+        for (String line :
+                Files.readAllLines(
+                        Path.of("../quorate-kv-sim/src/test/resources/regressions.txt"))) {
+            String[] words = line.split(" +", 3);
+            if (words[0].equals(scenario.label())) {
+                play(scenario.label(), scenario::run, Long.decode(words[1]));
+            }
+        }
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            play(scenario.label(), scenario::run, seed);
+        }
+    }
+
     private void play(Scenario scenario, long seed) {
-        String name = "sim " + scenario.label() + " 0x" + Long.toHexString(seed);
+        play(scenario.label(), scenario::run, seed);
+    }
+
+    private void play(String label, LongConsumer run, long seed) {
+        String name = "sim " + label + " 0x" + Long.toHexString(seed);
         if (skipped.contains(name)) {
             return;
         }
         try {
-            scenario.run(seed);
+            run.accept(seed);
         } catch (RuntimeException | Error violation) {
             violation.printStackTrace();
             killed(name);

@@ -31,11 +31,33 @@ final class Mutants {
     ///
     /// @param module the Maven module it belongs to
     /// @param file the source, below the repository's root
+    /// @param scenario the scenario of the store that must notice it alone; empty for none
     private record Mutant(
-            String name, String module, Path file, String sentence, List<Hunk> hunks) {
+            String name,
+            String module,
+            Path file,
+            String sentence,
+            String scenario,
+            List<Hunk> hunks) {
         /// The package of the source, below `dev.quorate`.
         String packageName() {
-            return file.getName(file.getNameCount() - 2).toString();
+            return file.getParent()
+                    .toString()
+                    .replaceFirst(".*/dev/quorate/", "")
+                    .replace('/', '.');
+        }
+
+        /// What attacks it first; see `Attack`.
+        String attacker() {
+            return scenario.isEmpty() ? packageName() : Attack.STORE + scenario;
+        }
+
+        /// What must pass without the change.
+        List<String> baseline() {
+            return scenario.isEmpty()
+                    ? List.of(
+                            module, Attack.isOfRaft(module, packageName()) ? "none" : packageName())
+                    : List.of("quorate-kv-sim", attacker());
         }
     }
 
@@ -171,11 +193,18 @@ final class Mutants {
                 }
                 hunks.add(new Hunk(sides[0], sides[1].strip()));
             }
-            if (words.length != 3 || hunks.isEmpty()) {
+            if (words.length < 3 || words.length > 4 || hunks.isEmpty()) {
                 throw new IllegalArgumentException(list + ": malformed: " + head[0]);
             }
             Path file = Path.of(words[1], "src/main/java/dev/quorate", words[2]);
-            mutants.add(new Mutant(words[0], words[1], file, head[1].strip(), hunks));
+            mutants.add(
+                    new Mutant(
+                            words[0],
+                            words[1],
+                            file,
+                            head[1].strip(),
+                            words.length > 3 ? words[3] : "",
+                            hunks));
         }
         return mutants;
     }
@@ -237,7 +266,7 @@ final class Mutants {
                         "-proc:none",
                         "-parameters",
                         "-cp",
-                        classPath(""),
+                        classPath("", mutant.module()),
                         "-d",
                         classes.toString(),
                         source.toString());
@@ -247,14 +276,9 @@ final class Mutants {
         return classes;
     }
 
-    private String classPath(String first) {
-        StringBuilder path = new StringBuilder(first);
-        for (String module : List.of("quorate-core", "quorate-storage", "quorate-sim")) {
-            for (String classes : List.of("test-classes", "classes")) {
-                Path directory = root.resolve(module).resolve("target").resolve(classes);
-                path.append(path.isEmpty() ? "" : ":").append(directory);
-            }
-        }
+    private String classPath(String first, String module) {
+        StringBuilder path = new StringBuilder(first.isEmpty() ? "" : first + ":");
+        path.append(root.resolve(module).resolve("target/test-classes"));
         for (String own : System.getProperty("java.class.path").split(":")) {
             path.append(':').append(root.resolve(own)); // the tests run in their module's folder
         }
@@ -268,8 +292,14 @@ final class Mutants {
     private boolean attackUnchanged(List<Mutant> mutants) throws Exception {
         long began = System.nanoTime();
         List<String> failing = new ArrayList<>();
-        for (String module : mutants.stream().map(Mutant::module).distinct().toList()) {
-            Path output = attack("unchanged-" + module, "", module, "none", Attack.REPORT_ALL);
+        for (List<String> baseline : mutants.stream().map(Mutant::baseline).distinct().toList()) {
+            Path output =
+                    attack(
+                            "unchanged-" + String.join("-", baseline),
+                            "",
+                            baseline.getFirst(),
+                            baseline.getLast(),
+                            Attack.REPORT_ALL);
             List<String> lines = Files.readAllLines(output);
             if (!lines.contains(Attack.SURVIVED)) {
                 System.out.println("the attack itself fails: see " + output);
@@ -282,7 +312,7 @@ final class Mutants {
         }
         excluded = failing.stream().distinct().toList();
         double seconds = (System.nanoTime() - began) / 1e9;
-        patienceSeconds = 60 + (long) (seconds * 5);
+        patienceSeconds = 600 + (long) (seconds * 5);
         System.out.printf("unchanged, all attacks together last %.1f s%n", seconds);
         excluded.forEach(test -> System.out.println("FAILS UNCHANGED, left out: " + test));
         return true;
@@ -314,7 +344,7 @@ final class Mutants {
                         mutant.name(),
                         classes,
                         mutant.module(),
-                        mutant.packageName(),
+                        mutant.attacker(),
                         Attack.STOP_AT_FIRST);
         double seconds = (System.nanoTime() - began) / 1e9;
         for (String line : Files.readAllLines(output)) {
@@ -347,7 +377,7 @@ final class Mutants {
                                 "-XX:TieredStopAtLevel=4",
                                 "-Djava.io.tmpdir=" + Files.createDirectories(home.resolve("tmp")),
                                 "-cp",
-                                classPath(classes),
+                                classPath(classes, module),
                                 "Attack",
                                 module,
                                 first,

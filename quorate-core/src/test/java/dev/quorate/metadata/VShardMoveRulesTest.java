@@ -121,4 +121,16 @@ class VShardMoveRulesTest {
         MetadataState replica = applied(four, checkpoint(1, 0, addLearner(2)));
         assertThat(codeAt(replica, 1, new Prepare(v(2), g(1), g(2), 1))).isEqualTo(Code.CONFLICT);
     }
+
+    @Test
+    void anAbandonedMoveBlocksOnlyMovesToItsTargetUntilThatHasDiscarded() {
+        assertThat(codeAt(moving, 1, new VShardMove.Abandoned(v(0), 2))).isEqualTo(Code.CONFLICT);
+        MetadataState abandoned =
+                applied(applied(moving, new Cancel(v(0), 2)), new VShardMove.Abandoned(v(0), 2));
+        assertThat(abandoned.view().vshardMoves().rows()).isEmpty();
+        assertThat(MetadataState.decode(abandoned.encode())).isEqualTo(abandoned);
+        assertThat(codeAt(abandoned, 1, new Prepare(v(0), g(1), g(2), 1))).isEqualTo(Code.CONFLICT);
+        assertThat(applied(abandoned, new Cancelled(v(0), 2)).view().vshardMoves())
+                .isEqualTo(VShardMoves.EMPTY);
+    }
 }

@@ -95,7 +95,7 @@ final class KeyCopy implements Copy, RowObserver {
             changedBytes -= ROW_BYTES + row.length();
         }
         sent.forEach(changed::remove);
-        if (!isRead() && changedBytes <= CHANGED_BYTES_MAX / 2) {
+        if (changed.isEmpty() || (!isRead() && changedBytes <= CHANGED_BYTES_MAX / 2)) {
             goalBytes = Long.MAX_VALUE;
             slowPieces = 0;
         } else if (changedBytes <= goalBytes && slowPieces < SLOW_PIECES_MAX) {

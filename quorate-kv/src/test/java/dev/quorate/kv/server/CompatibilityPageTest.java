@@ -261,14 +261,16 @@ class CompatibilityPageTest {
               (any age).
             - Commands of one connection on one vShard (16 neighbouring slots) take effect in the
               order sent; commands on different vShards may run at the same time. Answers always
-              come in order.
+              come in order. Consecutive reads run side by side, and a write whose reply is
+              `UNKNOWN` may take effect after later ones.
             - `MOVED`, `TRYAGAIN` and `CLUSTERDOWN` mean that the command was not and will not be
               executed. If that is not certain, the error begins with `UNKNOWN`: the command may or
               may not take effect, and the client must decide whether to repeat it.
             - Jedis, Lettuce and most other clients do not repeat a command after `TRYAGAIN` or
               `CLUSTERDOWN`. So the node repeats it for about 1.2 seconds, for example while a
               leader is elected, and only then answers with the error. For clients on the port
-              `redis.plain` it does so for 3.6 seconds. If a node is killed, writes that were being
+              `redis.plain` it does so for 3.6 seconds, and on all ports for 5 seconds while a
+              vShard moves or a backup begins. If a node is killed, writes that were being
               forwarded to it are answered after 5 seconds, with `UNKNOWN`.
             - While a group has no leader, `CLUSTER SLOTS`, `SHARDS` and `NODES` list its slots
               under the last known leader. `CLUSTER INFO` has the number of slots that are served.

@@ -83,8 +83,8 @@ final class BackupWriter {
         try (StoreExport.Cut cut = groups.cut()) {
             counters.keys(cut.keysStored());
             Map<String, String> files = new ConcurrentSkipListMap<>();
-            // the cut has confirmed this node's view of group 0
-            target.writeUsers(SavedUsers.of(node.settings().all().now()), files);
+
+            target.writeUsers(SavedUsers.confirmed(node.settings()), files);
             AtomicLong newBytes = new AtomicLong();
             VShardWorkers.forAll(
                     VShardId.all(),

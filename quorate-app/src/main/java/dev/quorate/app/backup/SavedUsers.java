@@ -6,6 +6,7 @@ import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,19 @@ import java.util.TreeMap;
 ///
 /// @param settings the cluster settings that define them
 record SavedUsers(SortedMap<String, String> settings) {
+    private static final Duration CONFIRM = Duration.ofSeconds(3);
+
+    /// The present users of a cluster.
+    ///
+    /// @throws BackupFailed if this node may have old ones
+    static SavedUsers confirmed(SharedSettings cluster) {
+        if (!cluster.confirm(CONFIRM)) {
+            throw new BackupFailed(
+                    "group 0 does not confirm this node's users: take the backup on another node");
+        }
+        return of(cluster.all().now());
+    }
+
     /// The users among the settings of a cluster.
     static SavedUsers of(Map<String, String> all) {
         SortedMap<String, String> users = new TreeMap<>();

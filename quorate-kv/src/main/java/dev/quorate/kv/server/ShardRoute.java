@@ -40,8 +40,6 @@ final class ShardRoute {
             new Reply.Unserved(
                     Reply.Unserved.Cause.UNAVAILABLE, "CLUSTERDOWN Hash slot not served");
 
-    private static final Bytes PUBLISH = Bytes.utf8("publish");
-
     /// Time for one attempt of a forwarded read. A leader that was killed does not answer, and the
     /// next attempt finds its successor.
     private static final Duration FORWARDED_READ = Duration.ofSeconds(1);
@@ -104,8 +102,7 @@ final class ShardRoute {
     static boolean isMessage(KvWrite write) {
         KvWrite first =
                 write instanceof KvWrite.Batch(List<KvWrite> writes) ? writes.getFirst() : write;
-        return first instanceof KvWrite.Call(DataCall call)
-                && call.words().getFirst().equals(PUBLISH);
+        return first instanceof KvWrite.Call(DataCall call) && !DataRequests.specOf(call).hasKeys();
     }
 
     /// The cluster version.

@@ -21,6 +21,8 @@ final class SplitCommands {
 
     /// Makes the reply from those of the parts.
     interface Join {
+        /// Joins the replies.
+        ///
         /// @param positions for each part, the numbers of its keys in the request
         Reply of(List<List<Integer>> positions, List<Reply> replies);
     }

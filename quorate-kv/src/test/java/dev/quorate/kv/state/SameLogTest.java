@@ -61,7 +61,7 @@ class SameLogTest {
         List<String> small = all.subList(1, all.indexOf("# Large"));
         List<String> commands =
                 small.stream()
-                        .filter(line -> !line.matches("(tick|multi|lua|as|clear)\\b.*"))
+                        .filter(line -> !line.matches("(tick|batch|multi|lua|as|clear)\\b.*"))
                         .toList();
         List<String> lines = new ArrayList<>(small);
         while (lines.size() < ENTRIES) {
@@ -90,6 +90,7 @@ class SameLogTest {
                                         + random.nextInt(2_000));
                 case 3 -> lines.add("tick " + random.nextInt(50));
                 case 4 -> lines.add(small.get(random.nextInt(small.size())));
+                case 5 -> lines.add("batch " + String.join(" ; ", limited.reversed()));
                 default -> lines.addAll(some);
             }
             if (random.nextInt(50) == 0) {

@@ -8,6 +8,7 @@ import dev.quorate.kv.command.VShardSet;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import java.util.BitSet;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 /// ```text
 /// sadd @s a b                a command; one that only reads is put in a transaction
 /// multi incr @a ; get @a     a transaction
+/// batch incr @a ; incr @b    pipelined writes, always of cluster version 4 or later
 /// lua return 1               a script
 /// as +get ~* lua return 1    a script of a user with these rules
 /// clear                      a step of FLUSHALL
@@ -36,7 +38,9 @@ final class TextLog {
             micros += 1_000 * Long.parseLong(line.substring(5));
             return new Command(++index, ++micros, Bytes.EMPTY);
         }
-        return new Command(++index, ++micros, WriteCodec.encode(write(line), version));
+        KvWrite write = write(line);
+        int least = write instanceof KvWrite.Batch ? ClusterVersion.V4 : ClusterVersion.V1;
+        return new Command(++index, ++micros, WriteCodec.encode(write, Math.max(least, version)));
     }
 
     static KvWrite write(String line) {
@@ -44,6 +48,10 @@ final class TextLog {
             return new KvWrite.Transaction(
                     List.of(),
                     Stream.of(line.substring(6).split(" ; ", -1)).map(TextLog::step).toList());
+        }
+        if (line.startsWith("batch ")) {
+            return new KvWrite.Batch(
+                    Stream.of(line.substring(6).split(" ; ", -1)).map(TextLog::write).toList());
         }
         if (line.equals("clear")) {
             BitSet vshards = new BitSet();

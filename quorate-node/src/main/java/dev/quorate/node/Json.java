@@ -1,7 +1,9 @@
 package dev.quorate.node;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -32,15 +34,32 @@ import org.jspecify.annotations.Nullable;
 /// data they are null or 0. The classes of a sealed interface are distinguished by their simple
 /// names, which must not change.
 public final class Json {
-    private static final ObjectMapper MAPPER =
-            JsonMapper.builder()
-                    .findAndAddModules()
-                    .annotationIntrospector(new SealedTypes())
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-                    .build();
+    /// For commands, which every release must be able to read. No command is large enough for the
+    /// default limit of strings, so only the other limits matter to them.
+    private static final ObjectMapper MAPPER = mapper(StreamReadConstraints.builder());
+
+    /// For states and results: what a replica has written must be readable, or the move of a key
+    /// would halt its target.
+    private static final ObjectMapper OWN_DATA =
+            mapper(
+                    StreamReadConstraints.builder()
+                            .maxNameLength(Integer.MAX_VALUE)
+                            .maxNumberLength(Integer.MAX_VALUE));
 
     private Json() {}
+
+    private static ObjectMapper mapper(StreamReadConstraints.Builder limits) {
+        JsonFactory factory =
+                JsonFactory.builder()
+                        .streamReadConstraints(limits.maxStringLength(Integer.MAX_VALUE).build())
+                        .build();
+        return JsonMapper.builder(factory)
+                .findAndAddModules()
+                .annotationIntrospector(new SealedTypes())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .build();
+    }
 
     /// Defines a service; see [Service#of].
     ///
@@ -59,16 +78,19 @@ public final class Json {
                 name,
                 state,
                 new Service.Codecs<>(
-                        codec(types[0]), codec(types[1]), codec(types[2]), codec(types[3])));
+                        codec(MAPPER, types[0]),
+                        codec(MAPPER, types[1]),
+                        codec(OWN_DATA, types[2]),
+                        codec(OWN_DATA, types[3])));
     }
 
     /// The format of one type.
     public static <T> Codec<T> codec(Class<T> type) {
-        return codec(MAPPER.constructType(type));
+        return codec(MAPPER, MAPPER.constructType(type));
     }
 
-    private static <T extends @Nullable Object> Codec<T> codec(JavaType type) {
-        return new JsonCodec<>(MAPPER.readerFor(type), MAPPER.writerFor(type));
+    private static <T extends @Nullable Object> Codec<T> codec(ObjectMapper mapper, JavaType type) {
+        return new JsonCodec<>(mapper.readerFor(type), mapper.writerFor(type));
     }
 
     private record JsonCodec<T extends @Nullable Object>(ObjectReader reader, ObjectWriter writer)

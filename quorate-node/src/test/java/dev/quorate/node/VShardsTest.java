@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.node.Stock.Change.Delivered;
 import dev.quorate.node.coordination.VShards;
+import dev.quorate.service.MovableState;
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.Services;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -15,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,6 +103,70 @@ class VShardsTest {
             }
 
             assertThat(created).hasSize(4);
+        }
+    }
+
+    @Test
+    void aKeyAboveTheLimitsOfEntriesAndOfTheJsonParserMoves() throws Exception {
+        Service<Integer, Integer, String> texts = Json.service("texts", Texts::new);
+        String key = "k".repeat(50_001);
+        try (Quorate node = Quorate.startSingle(directory, Services.of(texts))) {
+            VShardId vshard = KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+            GroupId other = node.vshards().addGroup(node.vshards().groupOf(vshard));
+            node.service(texts).write(key, 20_000_001);
+
+            node.vshards().move(vshard, other);
+
+            assertThat(node.vshards().await(vshard, Duration.ofMinutes(1))).isTrue();
+            assertThat(node.vshards().groupOf(vshard)).isEqualTo(other);
+            assertThat(node.service(texts).read(key, 0).length()).isEqualTo(20_000_001);
+        }
+    }
+
+    /// A text of any length per key.
+    private static final class Texts
+            implements MovableState<Integer, Integer, String, Map<String, String>> {
+        private final Map<String, String> texts = new TreeMap<>();
+
+        @Override
+        public String apply(ServiceCommand<Integer> length) {
+            texts.put(length.key(), "x".repeat(length.command()));
+            return "";
+        }
+
+        @Override
+        public String query(String key, Integer unused) {
+            return texts.getOrDefault(key, "");
+        }
+
+        @Override
+        public Map<String, String> save() {
+            return texts;
+        }
+
+        @Override
+        public Map<String, String> save(String key) {
+            return Map.of(key, query(key, 0));
+        }
+
+        @Override
+        public void load(Map<String, String> saved) {
+            add(saved);
+        }
+
+        @Override
+        public Set<String> keys() {
+            return texts.keySet();
+        }
+
+        @Override
+        public void add(Map<String, String> saved) {
+            texts.putAll(saved);
+        }
+
+        @Override
+        public void remove(String key) {
+            texts.remove(key);
         }
     }
 

@@ -32,6 +32,7 @@ final class ShardMover {
     private static final int TERM_SHIFT = 20;
     private static final long PAUSE_NANOS = 20_000_000;
     private static final long REQUEST_NANOS = 2_000_000_000;
+    private static final long COPY_NANOS_MAX = 32 * REQUEST_NANOS;
 
     /// One move, and what it waits for.
     private static final class Running {
@@ -44,6 +45,8 @@ final class ShardMover {
         // the request in progress; 0 for none
         private long request;
         private boolean copying;
+        // grows after each timeout: a machine may need long to encode a large key
+        private long copyNanos = REQUEST_NANOS;
         private long retryAtNanos;
 
         Running(ShardMove move, long term, boolean isAbandoned, long nowNanos) {
@@ -113,6 +116,9 @@ final class ShardMover {
         update(view);
         for (Running one : List.copyOf(running.values())) {
             if (turn.now().nanos() - one.retryAtNanos >= 0) {
+                if (one.copying) {
+                    one.copyNanos = Math.min(2 * one.copyNanos, COPY_NANOS_MAX);
+                }
                 if (one.isWaiting()) {
                     // the state machine was closed, or the answer was lost with it
                     one.move.unknown(turn.now().nanos());
@@ -217,7 +223,7 @@ final class ShardMover {
                 VShardMoves.Row row = one.move.move();
                 one.copying = true;
                 one.request = 0;
-                one.retryAtNanos = turn.now().nanos() + REQUEST_NANOS;
+                one.retryAtNanos = turn.now().nanos() + one.copyNanos;
                 turn.emit(
                         new CopyShard(
                                 row.source(),

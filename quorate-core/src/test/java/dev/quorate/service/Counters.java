@@ -45,6 +45,8 @@ public final class Counters implements MovableState<Long, Long, Long, Map<String
 
     private final Map<String, Long> counts = new TreeMap<>();
 
+    Counters() {}
+
     /// The service under a name.
     public static Service<Long, Long, Long> named(String name) {
         return Service.of(name, Counters::new, new Service.Codecs<>(NUMBER, NUMBER, NUMBER, TABLE));

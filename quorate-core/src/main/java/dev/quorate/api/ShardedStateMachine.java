@@ -15,6 +15,12 @@ public interface ShardedStateMachine extends StateMachine {
         return true;
     }
 
+    /// Whether the machine has work for a tick at this log time. Before cluster version 4 that
+    /// decides what a tick does, so override it if [#tickAtMicros] is only an estimate.
+    default boolean needsTick(long stampMicros) {
+        return tickAtMicros() <= stampMicros;
+    }
+
     /// The vShards that a command is about; none if it is about no key, or invalid. Depends on the
     /// command alone.
     List<VShardId> vshardsOf(Bytes command);

@@ -114,7 +114,10 @@ final class Clocks {
     private List<NodeId> next(MetadataView view, List<GroupReplica> hosted) {
         TreeSet<NodeId> nodes = new TreeSet<>();
         for (NodeInfo node : view.topology().nodes()) {
-            nodes.add(node.id());
+            // lost nodes remain listed until their replicas are replaced, and may be the majority
+            if (!view.isRevoked(node.id())) {
+                nodes.add(node.id());
+            }
         }
         if (nodes.isEmpty()) {
             // no entry of group 0 is applied yet, and with a wrong clock at its leader none may

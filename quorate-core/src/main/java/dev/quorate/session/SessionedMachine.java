@@ -235,7 +235,9 @@ public final class SessionedMachine {
         boolean cleansUp =
                 switch (Tick.of(entry.payload())) {
                     case UNSPECIFIED ->
-                            unclean != null && machine.tickAtMicros() > entry.stampMicros();
+                            unclean != null
+                                    && machine instanceof ShardedStateMachine asked
+                                    && !asked.needsTick(entry.stampMicros());
                     case TIME -> false;
                     case CLEAN_UP -> true;
                 };

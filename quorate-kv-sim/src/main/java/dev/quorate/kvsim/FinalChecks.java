@@ -106,7 +106,7 @@ final class FinalChecks {
                             .filter(one -> one.role() == RaftEffect.RoleName.LEADER)
                             .max(Comparator.comparingLong(GroupStatus::term))
                             .orElse(null);
-            if (leader == null) {
+            if (leader == null || hosts(group.id()).isEmpty()) {
                 return group.id() + " has no leader";
             }
             for (NodeId node : hosts(group.id())) {

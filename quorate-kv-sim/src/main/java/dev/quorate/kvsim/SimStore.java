@@ -58,7 +58,7 @@ final class SimStore implements SimApplication {
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(3_000, 6_000, 12_000, 200_000)),
-                        random.pick(List.of(1, 3, 8, 1_000)));
+                        random.pick(List.of(2, 4, 8, 1_000)));
         lateSteps = new LateSteps(cluster);
     }
 
@@ -105,8 +105,8 @@ final class SimStore implements SimApplication {
         for (int left = 1 + random.nextInt(6); left > 0; left--) {
             calls.add(commands.next(vshard));
         }
-        MetadataView view = cluster.view();
-        if (role == ListenerRole.PLAIN && view != null && random.chance(0.05)) {
+
+        if (role == ListenerRole.PLAIN && random.chance(0.05)) {
             calls.add(random.chance(0.1) ? RedisCall.FLUSHALL : RedisCall.DBSIZE);
         }
         client.send(calls, _ -> {});

@@ -165,6 +165,11 @@ final class StoreMachine implements StoredMachine, ShardedStateMachine {
     }
 
     @Override
+    public boolean needsTick(long stampMicros) {
+        return store.needsTick(stampMicros);
+    }
+
+    @Override
     public Copy copy(VShardId vshard) {
         return store.copy(vshard);
     }

@@ -90,6 +90,9 @@ final class StoreOracle implements StoreMachine.Observer {
             Stream.generate(ShardHistory::new).limit(CommandMix.VSHARDS.size()).toList();
     private final Map<Position, List<Object>> applied = new HashMap<>();
 
+    /// The same before a recovery, after which positions may be used again.
+    private final Map<Position, List<Object>> earlier = new HashMap<>();
+
     /// Writes that may still appear in a log.
     private final Map<KvWrite, Sent> open = new HashMap<>();
 
@@ -119,6 +122,10 @@ final class StoreOracle implements StoreMachine.Observer {
     /// Passes the effects of new entries to `receiver` instead of the histories; null ends that.
     void divert(@Nullable Consumer<Effect> receiver) {
         effects = receiver == null ? this::extend : receiver;
+        if (receiver != null) {
+            earlier.putAll(applied);
+            applied.clear();
+        }
     }
 
     /// Registers a call before it is sent; null if an equal write is open, from which it could not
@@ -155,9 +162,11 @@ final class StoreOracle implements StoreMachine.Observer {
     @Override
     public void applied(GroupId group, StateMachine.Command command, Bytes result) {
         List<Object> seen = List.of(command, result);
-        List<Object> first =
-                applied.putIfAbsent(
-                        new Position(group, command.index(), command.stampMicros()), seen);
+        Position at = new Position(group, command.index(), command.stampMicros());
+        List<Object> first = applied.putIfAbsent(at, seen);
+        if (first == null && seen.equals(earlier.get(at))) {
+            return;
+        }
         Bytes row = command.rememberAs();
         if (first != null) {
             require(

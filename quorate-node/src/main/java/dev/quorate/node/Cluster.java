@@ -24,7 +24,7 @@ public interface Cluster {
 
     /// Time and timers for code that retries requests to this cluster.
     default Scheduler scheduler() {
-        return Scheduler.SYSTEM;
+        return Scheduler.system();
     }
 
     /// Shards of the whole cluster.

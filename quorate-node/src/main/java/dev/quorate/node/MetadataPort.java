@@ -161,7 +161,7 @@ final class MetadataPort implements GroupZero, Observed.Changes {
 
     private Scheduler scheduler() {
         RequestGateway open = gateway;
-        return open == null ? Scheduler.SYSTEM : open.scheduler();
+        return open == null ? Scheduler.system() : open.scheduler();
     }
 
     private Outcome await(CompletableFuture<Outcome> reply, Duration limit) {

@@ -15,6 +15,6 @@ interface RequestQueue {
 
     /// The scheduler whose clock measures the deadlines of requests.
     default Scheduler scheduler() {
-        return Scheduler.SYSTEM;
+        return Scheduler.system();
     }
 }

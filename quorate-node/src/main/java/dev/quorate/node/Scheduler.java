@@ -5,11 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Time, timers and waiting, for code that routes and retries requests. A node uses [#SYSTEM]; a
+/// Time, timers and waiting, for code that routes and retries requests. A node uses [#system]; a
 /// simulator runs the same code in virtual time.
 public interface Scheduler {
     /// The clocks and threads of this process.
-    Scheduler SYSTEM = new SystemScheduler();
+    static Scheduler system() {
+        return SystemScheduler.INSTANCE;
+    }
 
     /// The monotonic clock.
     long nanos();

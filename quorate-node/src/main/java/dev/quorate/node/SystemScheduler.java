@@ -8,7 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// The clocks and threads of this process.
-final class SystemScheduler implements Scheduler {
+enum SystemScheduler implements Scheduler {
+    INSTANCE;
+
     @Override
     public long nanos() {
         return System.nanoTime();

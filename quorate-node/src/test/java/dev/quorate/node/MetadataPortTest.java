@@ -26,7 +26,7 @@ class MetadataPortTest {
 
     private static Outcome firstAnswer(Duration limit, Outcome... answers) {
         Deque<Outcome> left = new ArrayDeque<>(List.of(answers));
-        return MetadataPort.untilLed(left::remove, limit, Scheduler.SYSTEM);
+        return MetadataPort.untilLed(left::remove, limit, Scheduler.system());
     }
 
     private static Outcome rejected(Code code) {

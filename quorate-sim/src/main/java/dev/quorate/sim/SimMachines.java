@@ -206,6 +206,11 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
+        public boolean needsTick(long stampMicros) {
+            return sharded.needsTick(stampMicros);
+        }
+
+        @Override
         public Copy copy(VShardId vshard) {
             return sharded.copy(vshard);
         }

@@ -49,7 +49,12 @@ public sealed interface Reply {
             UNAVAILABLE,
 
             /// Perhaps executed.
-            UNKNOWN
+            UNKNOWN;
+
+            /// Whether a reply is an [Unserved] with this cause.
+            public boolean explains(Reply reply) {
+                return reply instanceof Unserved unserved && unserved.cause() == this;
+            }
         }
 
         /// Whether the node may send the command again.
@@ -61,11 +66,6 @@ public sealed interface Reply {
         public static Unserved unknown(String detail) {
             return new Unserved(Cause.UNKNOWN, "UNKNOWN " + detail);
         }
-    }
-
-    /// Whether this is an [Unserved] with that cause.
-    default boolean is(Unserved.Cause cause) {
-        return this instanceof Unserved unserved && unserved.cause() == cause;
     }
 
     /// A number.

@@ -140,7 +140,7 @@ public final class CommandDispatcher {
         boolean isLonger = role == ListenerRole.PLAIN && time.isPositive();
         long nanos = time.multipliedBy(isLonger ? PLAIN_RETRY_FACTOR : 1).toNanos();
         // another node would not help, so the command waits here
-        return refusal.is(Reply.Unserved.Cause.PAUSED)
+        return Reply.Unserved.Cause.PAUSED.explains(refusal)
                 ? Math.max(nanos, options.deadline().toNanos())
                 : nanos;
     }

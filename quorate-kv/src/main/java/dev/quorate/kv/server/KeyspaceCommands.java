@@ -209,7 +209,8 @@ final class KeyspaceCommands {
         private CompletableFuture<Reply> walk(
                 VShardSet part, Reply before, CompletableFuture<Reply> wanted) {
             boolean hasFailed =
-                    before instanceof Reply.AnyError && !before.is(Reply.Unserved.Cause.PAUSED);
+                    before instanceof Reply.AnyError
+                            && !Reply.Unserved.Cause.PAUSED.explains(before);
             if (hasFailed || found.size() >= max || wanted.isDone()) {
                 return CompletableFuture.completedFuture(before);
             }
@@ -297,7 +298,7 @@ final class KeyspaceCommands {
                             reply,
                             (left, right) ->
                                     left instanceof Reply.AnyError
-                                                    && !right.is(Reply.Unserved.Cause.UNKNOWN)
+                                                    && !Reply.Unserved.Cause.UNKNOWN.explains(right)
                                             ? left
                                             : right instanceof Reply.AnyError
                                                     ? right
@@ -341,6 +342,6 @@ final class KeyspaceCommands {
         return GivingUp.on(
                 asked,
                 asked.thenApply(reply ->
-                        reply.is(Reply.Unserved.Cause.REDIRECTED) ? ShardRoute.DOWN : reply));
+                        Reply.Unserved.Cause.REDIRECTED.explains(reply) ? ShardRoute.DOWN : reply));
     }
 }

@@ -25,12 +25,12 @@ final class LiveCounters {
 
     void answered(Reply reply) {
         if (reply instanceof Reply.AnyError) {
-            if (reply.is(Reply.Unserved.Cause.REDIRECTED)) {
+            if (Reply.Unserved.Cause.REDIRECTED.explains(reply)) {
                 moved.increment();
                 return;
             }
             errors.increment();
-            if (reply.is(Reply.Unserved.Cause.UNKNOWN)) {
+            if (Reply.Unserved.Cause.UNKNOWN.explains(reply)) {
                 unknown.increment();
             }
         }

@@ -113,7 +113,7 @@ final class PartialAnswers {
         boolean writes = plan.parts().getFirst() instanceof Plan.Write;
         if (!writes || failures.size() == replies.size()) {
             return failures.stream()
-                    .filter(failure -> failure.is(Reply.Unserved.Cause.UNKNOWN))
+                    .filter(failure -> Reply.Unserved.Cause.UNKNOWN.explains(failure))
                     .findFirst()
                     .orElse(failures.getFirst());
         }

@@ -199,7 +199,7 @@ final class ShardCommands {
             return null;
         }
         retryNanos =
-                refusal.is(Reply.Unserved.Cause.PAUSED)
+                Reply.Unserved.Cause.PAUSED.explains(refusal)
                         ? Math.min(retryNanos, PAUSED_NANOS_MAX)
                         : Math.max(retryNanos, PAUSED_NANOS_MAX);
         return refusal;

@@ -94,7 +94,7 @@ final class ShardRoute {
         return shards.submit(vshard, command, deadline, reach, times)
                 .handle((outcome, failure) ->
                         failure == null
-                                ? written(slot, command, outcome)
+                                ? reply(slot, outcome, false)
                                 : unknown(failure.getMessage()));
     }
 
@@ -159,17 +159,6 @@ final class ShardRoute {
                         failure == null
                                 ? reply(slot, outcome, true)
                                 : readFailed(failure.getMessage())));
-    }
-
-    private Reply written(int slot, Bytes command, Outcome outcome) {
-        // the leader's node may not have applied the cluster version yet, for example after a
-        // restart
-        if (outcome instanceof Outcome.Rejected rejected
-                && rejected.code() == Outcome.Code.UNSUPPORTED
-                && DataRequests.versionOf(command) <= version()) {
-            return tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
-        }
-        return reply(slot, outcome, false);
     }
 
     private Reply reply(int slot, Outcome outcome, boolean read) {

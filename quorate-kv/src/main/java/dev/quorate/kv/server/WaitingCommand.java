@@ -186,7 +186,7 @@ final class WaitingCommand {
         StreamReading wanted = reading;
         boolean isFirst = wanted != null && wanted.readsAfterLast();
         if (reply instanceof Reply.AnyError
-                && (reply.is(Reply.Unserved.Cause.REDIRECTED)
+                && (Reply.Unserved.Cause.REDIRECTED.explains(reply)
                         || (isFirst && (leftNanos() <= 0 || !ShardRoute.isTemporary(reply))))) {
             answer.complete(reply);
         } else if (reply instanceof Reply.AnyError) {

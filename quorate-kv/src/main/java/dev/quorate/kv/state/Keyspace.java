@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -85,7 +86,7 @@ final class Keyspace {
     }
 
     private void findRemains() {
-        isSweepDue = timestamp(status.stampMicros()).equals(engine.get(rows.sweepDue()));
+        isSweepDue = Objects.equals(timestamp(status.stampMicros()), engine.get(rows.sweepDue()));
         hasRemains = isSweepDue || !remains(1).isEmpty();
     }
 
@@ -478,6 +479,14 @@ final class Keyspace {
         if (firstExpiryMicros > micros) {
             return;
         }
+        List<Bytes> due = expired(micros, max);
+        due.stream().limit(max).map(Rows::keyOf).forEach(this::remove);
+        firstExpiryMicros = due.size() > max ? Rows.expiryOf(due.get(max)) : seekExpiry(micros + 1);
+        inexact = false;
+    }
+
+    /// The first written expiry rows that [#sweep] would handle; one more than `max` at most.
+    List<Bytes> expired(long micros, int max) {
         List<Bytes> due = new ArrayList<>();
         engine.scan(
                 rows.expiryFrom(firstExpiryMicros),
@@ -488,9 +497,7 @@ final class Keyspace {
                     }
                     return due.size() <= max;
                 });
-        due.stream().limit(max).map(Rows::keyOf).forEach(this::remove);
-        firstExpiryMicros = due.size() > max ? Rows.expiryOf(due.get(max)) : seekExpiry(micros + 1);
-        inexact = false;
+        return due;
     }
 
     /// Stores a result that a client may request again.

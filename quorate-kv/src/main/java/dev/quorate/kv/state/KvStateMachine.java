@@ -280,6 +280,11 @@ public final class KvStateMachine implements ShardedStateMachine {
     }
 
     @Override
+    public boolean needsTick(long stampMicros) {
+        return keys.hasRemains() || !keys.expired(stampMicros, 0).isEmpty();
+    }
+
+    @Override
     public long tickAtMicros() {
         return keys.hasRemains() ? 0 : keys.firstExpiryMicros();
     }

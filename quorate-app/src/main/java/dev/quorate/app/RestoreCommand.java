@@ -39,7 +39,7 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--cancel",
             description =
                     "Ends an incomplete restore. vShards that were not loaded yet are empty"
-                        + " afterwards.")
+                            + " afterwards.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli

@@ -48,7 +48,7 @@ final class RecoveryPlanner {
         if (zero == null) {
             throw new RecoveryRefused(
                     "none of these directories has a usable replica of the metadata (group 0); add"
-                        + " the directory of another surviving node, or restore a backup");
+                            + " the directory of another surviving node, or restore a backup");
         }
         metadata =
                 MetadataReplay.of(

@@ -38,7 +38,7 @@ final class CommandMix {
                             "hget @h I;hgetall @h;hlen @h"),
                     new Family(
                             "sadd @e I;sadd @e N N N N N N;sadd @e N N N N N N N N N N N N;srem @e"
-                                + " I;pexpire @e T;del @e",
+                                    + " I;pexpire @e T;del @e",
                             "sismember @e I;smembers @e;scard @e"),
                     new Family(
                             "zadd @z N I;zadd @z I N;zrem @z I;zpopmin @z;pexpire @z T",

@@ -89,6 +89,8 @@ final class Disaster implements Survivors {
                         SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
     }
 
+    /// Loses the nodes, recovers the cluster and checks it.
+    ///
     /// @return false if the recovery was refused or is not needed, so that the run ends
     boolean strike() {
         store.stop();

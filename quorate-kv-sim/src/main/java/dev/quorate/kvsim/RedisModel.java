@@ -16,7 +16,7 @@ final class RedisModel {
     /// Moves the head of a list to another one, and counts that.
     static final String MOVE_SCRIPT =
             "local v = redis.call('lpop', KEYS[1]) if v then redis.call('rpush', KEYS[2], v)"
-                + " redis.call('incr', KEYS[3]) end return v";
+                    + " redis.call('incr', KEYS[3]) end return v";
 
     /// Writes, and then replies like a node that has refused the command.
     static final String REFUSING_SCRIPT =

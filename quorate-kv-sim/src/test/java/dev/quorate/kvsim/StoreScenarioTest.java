@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Report;
 import dev.quorate.sim.SimCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,8 @@ class StoreScenarioTest {
     @ParameterizedTest
     @EnumSource
     void aSeedGivesTheSameRunEachTime(StoreScenario scenario) {
-        assertThat(scenario.run(6)).isEqualTo(scenario.run(6));
+        Report first = scenario.run(6);
+        assertThat(scenario.run(6)).isEqualTo(first);
     }
 
     @TestFactory

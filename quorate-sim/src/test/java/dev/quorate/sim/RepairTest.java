@@ -99,8 +99,8 @@ class RepairTest {
         sim.runUntil(
                 phase.name(),
                 () ->
-                        sim.repairs.table().repair(GROUP) instanceof Repair repair
-                                && repair.phase() == phase,
+                        sim.repairs.table().repair(GROUP) != null
+                                && sim.repairs.table().repair(GROUP).phase() == phase,
                 LIMIT);
     }
 

@@ -89,7 +89,7 @@ public final class BackupsService implements HttpService {
         jobs.cancelRestore();
         return new Done(
                 "The restore is cancelled. vShards that were loaded keep their keys: FLUSHALL"
-                    + " removes them.");
+                        + " removes them.");
     }
 
     private Done stop(String body) throws IOException {

@@ -1,6 +1,6 @@
 package dev.quorate.app.backup;
 
-import dev.quorate.app.cluster.FileTree;
+import dev.quorate.app.files.FileTree;
 import dev.quorate.storage.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.app.cluster.FileTree;
+import dev.quorate.app.files.FileTree;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;

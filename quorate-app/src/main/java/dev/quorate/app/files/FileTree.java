@@ -1,4 +1,4 @@
-package dev.quorate.app.cluster;
+package dev.quorate.app.files;
 
 import java.io.IOException;
 import java.nio.file.FileVisitResult;

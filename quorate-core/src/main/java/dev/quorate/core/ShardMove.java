@@ -97,7 +97,9 @@ final class ShardMove {
     private boolean hasPiece;
     private boolean isBehind;
 
-    // pauses that took too long, and the time from which on the next one may begin
+    // whether it was behind at the last freeze, pauses that took too long, and the time from which
+    // on the next one may begin
+    private boolean wasBehind;
     private int pauses;
     private long writableUntilNanos;
 
@@ -385,6 +387,7 @@ final class ShardMove {
     private Stage freeze() {
         marks = MARKS_MAX;
         marked = 0;
+        wasBehind = isBehind;
         frozen = attempts.next();
         return Stage.FREEZE;
     }
@@ -486,7 +489,8 @@ final class ShardMove {
             return copiedAll();
         }
         if (isOverBudget(nowNanos)) {
-            pauses = isBehind ? pauses : 0;
+            // the pauses have helped if the copy is no longer behind
+            pauses = wasBehind && !isBehind ? 0 : pauses;
             return Stage.UNFREEZE;
         }
         boolean mustPause =

@@ -127,13 +127,25 @@ final class ServiceShards {
 
     /// Sends each key once, and again when it has changed.
     private final class KeyCopy implements Copy {
+        private static final int CHANGES_EXPECTED = 16;
+
         private final VShardId vshard;
         private final Set<ServiceKey> waiting = new LinkedHashSet<>();
         private final Set<ServiceKey> sent = new LinkedHashSet<>();
 
+        // keys that were sent, and how many the copy should need
+        private long written;
+        private final long expected;
+
         KeyCopy(VShardId vshard) {
             this.vshard = vshard;
             services.keySet().forEach(this::changed);
+            expected = 2L * waiting.size() + CHANGES_EXPECTED;
+        }
+
+        @Override
+        public boolean isBehind() {
+            return written > expected;
         }
 
         private void changed(ServiceKey key) {
@@ -160,6 +172,7 @@ final class ServiceShards {
                 ServiceKey next = keys.next();
                 keys.remove();
                 write(next, out);
+                written++;
             }
             return new Piece(out.finish(), waiting.isEmpty());
         }

@@ -18,6 +18,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,5 +115,22 @@ class ShardCopiesTest {
     private String read(StateMachine machine) {
         return machine.query(ADD, new StateMachine.QueryContext(index, index, 0, Long.MAX_VALUE))
                 .toUtf8();
+    }
+
+    @Test
+    void aKeyThatChangesDuringEveryPieceMakesTheCopyFallBehind() {
+        List<ShardCopied.Status> seen = new ArrayList<>();
+        for (int piece = 0; piece < 30; piece++) {
+            seen.add(
+                    copies.next(
+                                    new CopyShard(G1, V, 1, CopyShard.FIRST + piece, PIECE_BYTES),
+                                    source)
+                            .status());
+            apply(
+                    source,
+                    new SessionCommand(new SessionKey(V.value(), 1, 2, 4 + piece, 1_000_000), ADD)
+                            .encode());
+        }
+        assertThat(seen).startsWith(ShardCopied.Status.COPIED).endsWith(ShardCopied.Status.BEHIND);
     }
 }

@@ -162,6 +162,8 @@ public final class KvServer implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(channel -> channel.close().awaitUninterruptibly(CLOSE_MILLIS));
+        // an event loop that is running tasks when it is shut down leaves its channels open
+        clients.disconnectAll();
         loops.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_MILLIS);
     }

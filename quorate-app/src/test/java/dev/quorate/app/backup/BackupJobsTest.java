@@ -228,6 +228,35 @@ class BackupJobsTest {
         }
     }
 
+    @Test
+    void anIncompleteRestoreExcludesBackupsAndMovesUntilItIsCancelled() throws Exception {
+        Path backups = directory.resolve("backups");
+        Bytes key = KEYS.getFirst();
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
+            BackupJobs jobs = jobs(node);
+            node.restore().begin("interrupted", _ -> {});
+
+            jobs.backup(backups);
+            assertThat(ended(jobs).sentence())
+                    .contains("interrupted is incomplete", "restore --cancel");
+            assertThatThrownBy(() -> node.vshards().split(node.vshards().groupOf(vshard(key))))
+                    .hasMessageContaining("interrupted is incomplete");
+
+            jobs.cancelRestore();
+            set(node, key);
+            assertThatThrownBy(jobs::cancelRestore).hasMessage("No restore is incomplete.");
+
+            synchronized (jobs) { // the job needs this lock before it begins
+                jobs.backup(backups);
+                jobs.cancelBackup();
+            }
+            assertThat(ended(jobs).sentence()).contains("cancelled");
+            assertThat(backups).isEmptyDirectory();
+            backup(jobs, backups);
+        }
+    }
+
     private static String problems(Path backups) throws IOException {
         return BackupReport.of(backups, new RestorePoint.LastBackup()).problems().toString();
     }

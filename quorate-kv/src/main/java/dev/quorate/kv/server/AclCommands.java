@@ -151,8 +151,8 @@ final class AclCommands {
         } catch (RefusedException refused) {
             return new Reply.Failure(String.valueOf(refused.getMessage()));
         } catch (Exception e) {
-            return new Reply.Failure(
-                    "UNKNOWN the change of the user may not be stored: " + e.getMessage());
+            return Reply.Unserved.unknown(
+                    "the change of the user may not be stored: " + e.getMessage());
         }
     }
 

@@ -148,6 +148,13 @@ public final class ClientRegistry {
         return killed;
     }
 
+    /// Begins to close all connections.
+    public void disconnectAll() {
+        for (Channel channel : connected.values()) {
+            var _ = channel.close();
+        }
+    }
+
     /// Limit of simultaneous clients.
     int connectionsMax() {
         return connectionsMax;

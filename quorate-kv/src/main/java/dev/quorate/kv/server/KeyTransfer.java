@@ -349,9 +349,10 @@ final class KeyTransfer {
         try {
             return isDone(from, delete);
         } catch (RefusedException refused) {
-            throw RefusedException.because(
-                    "UNKNOWN the key has its new name, and perhaps also the old one: "
-                            + refused.getMessage());
+            throw RefusedException.of(
+                    Reply.Unserved.unknown(
+                            "the key has its new name, and perhaps also the old one: "
+                                    + refused.getMessage()));
         }
     }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the answers to the parts of a request.
 ///
-/// A part starts only when its answer fits into memory together with those that have arrived or are
-/// under way. Owned by the connection's event loop.
+/// A part of a read starts only when its answer fits into memory together with those that have
+/// arrived or are under way. Owned by the connection's event loop.
 final class PartialAnswers {
     /// Most memory for the answers to all parts, in bytes.
     private static final long BYTES_MAX = Limits.ANSWER_BYTES_MAX;

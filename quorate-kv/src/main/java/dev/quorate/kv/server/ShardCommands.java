@@ -83,7 +83,12 @@ final class ShardCommands {
         }
 
         private boolean joins(WriteBatch batch) {
-            return answers == null && plan instanceof Plan.Write write && batch.add(write, request);
+            return plan instanceof Plan.Write write && batch.add(write, request);
+        }
+
+        /// Only the parts of a read wait for memory: those of a divided write have small replies.
+        private CompletableFuture<Reply> start() {
+            return answers == null || isWrite() ? execute() : answers.start(number, this::execute);
         }
 
         private CompletableFuture<Reply> execute() {
@@ -138,12 +143,7 @@ final class ShardCommands {
         Part first = waiting.next();
         int batched = first.isWrite() && waiting.hasNext() ? sendBatch(first, waiting, most) : 0;
         if (batched == 0) {
-            await(
-                    List.of(first),
-                    first.answers == null
-                            ? first.execute()
-                            : first.answers.start(first.number, first::execute),
-                    List::of);
+            await(List.of(first), first.start(), List::of);
         }
         return Math.max(1, batched);
     }
@@ -187,7 +187,7 @@ final class ShardCommands {
             order.done(parts, replies.size());
         }
         Part first = parts.getFirst();
-        if (first.answers != null) {
+        if (first.answers != null && !first.isWrite()) {
             first.answers.ended(first.number);
         }
     }

@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Routing, order, limits and errors of the Redis listener.
 class CommandDispatcherTest {
@@ -426,5 +428,33 @@ class CommandDispatcherTest {
         assertThat(client.read()).isEqualTo("+OK");
         assertThat(client.ended()).isTrue();
         assertThat(cluster.submitted()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, INCR n, :50", "3, INCR n, :50", "3, RPUSH l x, :50", "4, PUBLISH c m, :0"})
+    void pipelinedWritesToOneSlotShareEntries(int version, String command, String last)
+            throws IOException {
+        cluster.version(version);
+        cluster.hold();
+        client.raw(Client.encode(command.split(" ", -1)).repeat(50));
+        await().until(() -> cluster.submitted() == 1);
+        cluster.releaseReversed();
+        for (int i = 1; i < 50; i++) {
+            assertThat(client.read()).startsWith(":");
+        }
+        assertThat(client.read()).isEqualTo(last);
+        assertThat(cluster.submitted()).isLessThan(10);
+    }
+
+    @Test
+    void aScriptThatRepliesLikeARefusalRunsOnce() throws IOException {
+        client.raw(
+                Client.encode(
+                        "EVAL",
+                        "redis.call('incr', KEYS[1]) return redis.error_reply('TRYAGAIN later')",
+                        "1",
+                        "n"));
+        assertThat(client.read()).isEqualTo("-TRYAGAIN later");
+        assertThat(client.call("INCR n")).isEqualTo(":2");
     }
 }

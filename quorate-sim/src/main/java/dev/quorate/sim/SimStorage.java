@@ -217,7 +217,8 @@ final class SimStorage {
         NodeCore core =
                 new NodeCore(
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
-        core.compareStatesEvery(CHECK_INTERVAL);
+        // runs of applications are shorter
+        core.compareStatesEvery(CHECK_INTERVAL.dividedBy(world.application == null ? 1 : 3));
         int spoken = build;
         core.commandVersions(command -> world.machines.versionOf(command, spoken));
         return core;

@@ -130,6 +130,9 @@ final class Disaster implements Survivors {
         cluster.simulation().heal();
         FinalChecks checks = new FinalChecks(store);
         checks.awaitRest();
+        // states that differ only in keys that expire soon cannot be told apart
+        cluster.simulation().run(Duration.ofMillis(1_200));
+        checks.awaitRest();
         store.oracle.divert(null);
         for (VShardId vshard : CommandMix.VSHARDS) {
             verify(

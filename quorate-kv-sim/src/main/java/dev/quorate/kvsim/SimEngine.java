@@ -1,6 +1,5 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.app.admin.VShardsDocument.Load;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.kv.engine.WriteSet;

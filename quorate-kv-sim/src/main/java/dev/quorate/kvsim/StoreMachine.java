@@ -1,10 +1,6 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.ShardedStateMachine;
-import dev.quorate.api.ShardedStateMachine.Copy;
-import dev.quorate.api.StateMachine.Checkpoint;
-import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.StateScan;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.state.ExportRequest;
@@ -16,7 +12,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
-import picocli.CommandLine.Command;
 
 /// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
 /// what it applies.

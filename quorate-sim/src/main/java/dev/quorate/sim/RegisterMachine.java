@@ -1,7 +1,6 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.ShardedStateMachine;
-import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;

@@ -1,6 +1,5 @@
 package dev.quorate.kv.engine;
 
-import dev.quorate.app.admin.VShardsDocument.Load;
 import dev.quorate.types.Bytes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -74,7 +74,7 @@ final class Elections {
                 && !replica.configuration().contains(from.replica());
     }
 
-    void countPreVote(Moment now, Member from, PreVoteReply reply) {
+    void countPreVote(Moment now, Member from, PreVoteReply reply, Effects out) {
         if (replica.role() instanceof PreCandidate(long asked, VoteTally tally, VoteTally _)
                 && reply.granted()
                 && reply.term() == asked) {
@@ -83,7 +83,7 @@ final class Elections {
                 campaign(now, asked, false);
             }
         } else if (takeover != null) {
-            countTakeover(now, from, reply, takeover);
+            countTakeover(now, from, reply, takeover, out);
         }
     }
 
@@ -108,11 +108,12 @@ final class Elections {
     /// Counts the answer of another voter. A denial in the leader's own term counts as well: that
     /// voter still hears the leader, and will vote once the vote request states that the leader has
     /// asked for this election. Its log cannot be longer than this one.
-    private void countTakeover(Moment now, Member from, PreVoteReply reply, Takeover begun) {
+    private void countTakeover(
+            Moment now, Member from, PreVoteReply reply, Takeover begun, Effects out) {
         long expected = reply.granted() ? begun.asked() : begun.term();
         if (reply.term() != expected
                 || replica.term() != begun.term()
-                || !(replica.role() instanceof Follower)
+                || !(replica.role() instanceof Follower follower)
                 || replica.log().lastIndex() != begun.lastIndex()
                 || now.nanos() - begun.untilNanos() >= 0) {
             return;
@@ -120,6 +121,7 @@ final class Elections {
         begun.tally().grant(from.replica());
         if (begun.tally().won(replica.configuration()) && replica.mayCampaign()) {
             takeover = null;
+            follower.failReads(out);
             campaign(now, begun.asked(), true);
         }
     }

@@ -372,7 +372,7 @@ public final class Raft {
         }
         switch (message) {
             case PreVoteRequest _ -> throw new IllegalStateException("handled above");
-            case PreVoteReply reply -> elections.countPreVote(now, from, reply);
+            case PreVoteReply reply -> elections.countPreVote(now, from, reply, out);
             case VoteRequest request -> elections.vote(now, from, request);
             case VoteReply reply -> elections.countVote(now, from, reply);
             case TimeoutNow(long asked) -> elections.timeoutNow(now, from, asked, out);

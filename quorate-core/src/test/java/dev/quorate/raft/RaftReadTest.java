@@ -100,6 +100,18 @@ class RaftReadTest {
     }
 
     @Test
+    void aFollowerThatTakesOverRejectsItsReads() {
+        RaftDriver follower = RaftDriver.fresh();
+        follower.receive(N2, beat(1, 0, 0, 0)).persistAll();
+        follower.step(READ);
+
+        follower.receive(N2, new RaftMessage.TimeoutNow(1));
+        follower.receive(N2, new RaftMessage.PreVoteReply(2, true));
+
+        assertThat(follower.effects).contains(new Rejected(42, Reason.NOT_LEADER, null));
+    }
+
+    @Test
     void aFollowerWhoseLeaderChangesRejectsItsReads() {
         // given
         RaftDriver follower = RaftDriver.fresh();

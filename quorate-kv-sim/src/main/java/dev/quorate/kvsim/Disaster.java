@@ -8,6 +8,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.VShardMove;
 import dev.quorate.node.recovery.RecoveryWriter;
 import dev.quorate.raft.Entry;
 import dev.quorate.recovery.GroupStep;
@@ -72,21 +73,38 @@ final class Disaster implements Survivors {
                         .toList();
     }
 
-    /// Makes a survivor miss what follows: all of it, or the entries of some groups.
+    /// Makes survivors miss what follows, all of it or the entries of one group, while vShards
+    /// move.
     void fallBehind() {
-        NodeId node = store.random.pick(survivors);
-        cluster.simulation().heal();
-        if (store.random.chance(0.4)) {
-            cluster.simulation().crash(node);
-        } else {
-            cluster.simulation()
-                    .dropMessages(
-                            new GroupId(store.random.nextInt(cluster.config().groups() + 1)), node);
+        cluster.simulation().heal().run(Duration.ofMillis(300));
+        GroupId missed = new GroupId(store.random.nextInt(cluster.config().groups() + 1));
+        boolean splits = missed.equals(GroupId.METADATA);
+        MetadataView view = Objects.requireNonNull(cluster.view());
+        if (splits) {
+            cluster.propose(store.random.pick(all), new MoveOperator(store).creation(view));
         }
+        if (store.random.chance(0.3)) {
+            cluster.simulation().crash(store.random.pick(survivors));
+        } else {
+            survivors.forEach(node -> cluster.simulation().dropMessages(missed, node));
+        }
+        GroupId target = splits ? view.routing().nextGroup() : missed;
+        store.repeat(Duration.ofMillis(150), () -> moveTo(target));
         cluster.propose(
                 store.random.pick(all),
                 new RegistryChange.Put(
                         SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
+    }
+
+    private void moveTo(GroupId target) {
+        MetadataView view = cluster.view();
+        VShardId vshard = store.random.pick(CommandMix.VSHARDS);
+        GroupId source = view == null ? null : view.routing().groupOf(vshard);
+        if (source != null) {
+            cluster.propose(
+                    store.random.pick(all),
+                    new VShardMove.Prepare(vshard, source, target, VShardMove.PAUSE_MICROS));
+        }
     }
 
     /// Loses the nodes, recovers the cluster and checks it.
@@ -98,7 +116,7 @@ final class Disaster implements Survivors {
         long lastNumber = lastNumber();
         List<NodeId> lost = all.stream().filter(node -> !survivors.contains(node)).toList();
         lost.forEach(cluster::retire);
-        if (store.random.nextBoolean()) {
+        if (store.random.chance(0.3)) {
             revoke(lost);
         }
         all.forEach(cluster.simulation()::crash);

@@ -94,7 +94,7 @@ final class FinalChecks {
             return "clients wait";
         }
         if (!view.vshardMoves().equals(VShardMoves.EMPTY)) {
-            return view.vshardMoves().toString();
+            return view.vshardMoves() + " among " + view.routing().groups();
         }
         for (GroupInfo group : view.routing().groups()) {
             List<GroupStatus> replicas =

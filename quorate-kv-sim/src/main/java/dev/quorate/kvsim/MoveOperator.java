@@ -47,9 +47,7 @@ final class MoveOperator {
         if (random.chance(0.1)) {
             cluster.simulation().transfer(source, node);
         } else if (groups.size() <= founded + 1 && random.chance(0.06)) {
-            cluster.propose(
-                    node,
-                    new MetadataEntry.SetPlacement(view.routing().nextGroup(), replicas(view)));
+            cluster.propose(node, creation(view));
         } else if (source.value() > founded && random.chance(0.3)) {
             cluster.propose(node, new GroupMerge.Begin(source, target));
         } else {
@@ -61,6 +59,17 @@ final class MoveOperator {
                         () -> cancel(vshard));
             }
         }
+    }
+
+    /// Creates a group. The allocation rejects a second entry from the same view, which would
+    /// change that group.
+    MetadataEntry creation(MetadataView view) {
+        long taken = view.surrogateHighWater();
+        return new MetadataEntry.Batch(
+                List.of(
+                        new MetadataEntry.SurrogateAlloc(taken, taken + 1),
+                        new MetadataEntry.SetPlacement(
+                                view.routing().nextGroup(), replicas(view))));
     }
 
     private List<Member> replicas(MetadataView view) {

@@ -73,11 +73,16 @@ final class PipelineClient {
             wasRefused |= !isExecuted;
             if (isExecuted) {
                 store.count("calls");
-            } else if (store.isCalm && role == ListenerRole.PLAIN) {
+            } else if (store.isCalm && role == ListenerRole.PLAIN && !isEndedByMerge(reply)) {
                 throw store.cluster.unsafe(
                         "without any fault, " + next.sent().call + " replies " + reply);
             }
             next.ended().accept(isExecuted);
         }
+    }
+
+    /// A write that is in flight when its group is removed may have preceded the last hand-over.
+    private static boolean isEndedByMerge(String reply) {
+        return reply.startsWith("-UNKNOWN") && reply.contains("no longer holds a replica");
     }
 }

@@ -94,6 +94,7 @@ public final class KvServer implements AutoCloseable {
                         .handler(new AcceptGate(options.connectionsMax(), open))
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                         .childHandler(new ClientInitializer(dispatcher::get))
                         .bind(listener.host(), listener.port())

@@ -5,6 +5,8 @@ import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
 import dev.quorate.node.Scheduler;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -56,6 +58,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// The last answer before the connection is closed; no more requests are read.
     private @Nullable PendingAnswer last;
+
+    /// Whether the client has closed its side. What it sent before is still executed.
+    private boolean inputEnded;
 
     private boolean ended;
     private @Nullable ChannelHandlerContext context;
@@ -113,6 +118,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         boolean isIdle = pending.isEmpty() && session.subscriber().subscriptions() == 0;
         if (event instanceof IdleStateEvent && (isIdle || !ctx.channel().isWritable())) {
             ctx.close();
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            advance(ctx);
         }
     }
 
@@ -144,7 +152,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
 
-        ctx.channel().config().setAutoRead(mayTake());
+        if (!inputEnded) {
+            ctx.channel().config().setAutoRead(mayTake());
+        } else if (exclusiveRuns || (pending.isEmpty() && mayTake())) {
+            // a command that runs alone may block, and must not pop for a client that is gone
+            end();
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
     }
 
     private boolean mayTake() {

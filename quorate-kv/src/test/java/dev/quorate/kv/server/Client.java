@@ -46,6 +46,11 @@ final class Client implements AutoCloseable {
         raw(encode(line.split(" ", -1)));
     }
 
+    /// Closes the sending side only, as `nc` does at the end of its input.
+    void endOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
     static String encode(String... arguments) {
         StringBuilder out = new StringBuilder("*" + arguments.length + "\r\n");
         for (String argument : arguments) {

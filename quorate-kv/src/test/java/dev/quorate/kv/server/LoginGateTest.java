@@ -51,6 +51,17 @@ class LoginGateTest {
     }
 
     @Test
+    void aClientThatClosesItsSideAtOnceIsServed() throws Exception {
+        Client client = running.connect();
+        client.raw("SET a 1\r\nGET a\r\n");
+        client.endOutput();
+
+        assertThat(client.read()).isEqualTo("+OK");
+        assertThat(client.read()).contains("1");
+        assertThat(client.ended()).isTrue();
+    }
+
+    @Test
     void withUsersConnectedClientsAreRefusedToo() throws Exception {
         store.committed.put("default", OPEN);
         Client client = running.connect();

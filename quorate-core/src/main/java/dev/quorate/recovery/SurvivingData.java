@@ -4,6 +4,7 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.api.StateMachine;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.GroupId;
@@ -26,6 +27,9 @@ final class SurvivingData implements AutoCloseable {
 
     /// Data for another group.
     record Salvage(NodeId node, long certainMicros, List<ShardChange> loads) {}
+
+    /// Allowance for the rows that a machine without files keeps in memory.
+    private static final int MEMORY_PER_LOG_BYTE = 8;
 
     private final Survivors survivors;
     private final List<SurvivingReplica> replicas;
@@ -66,7 +70,7 @@ final class SurvivingData implements AutoCloseable {
                 ReplayedReplica state =
                         best == null
                                 ? new ReplayedReplica(survivors.blank(found.group()), _ -> false)
-                                : open(best);
+                                : open(best, survivors.scratch(best.node(), best.group()));
                 states.put(found.group(), state);
                 if (best != null) {
                     state.replay(survivors, best, best.last().index(), (_, _) -> {});
@@ -78,9 +82,9 @@ final class SurvivingData implements AutoCloseable {
         }
     }
 
-    private ReplayedReplica open(SurvivingReplica replica) {
+    private ReplayedReplica open(SurvivingReplica replica, StateMachine machine) {
         return new ReplayedReplica(
-                survivors.scratch(replica.node(), replica.group()),
+                machine,
                 vshard -> Founding.groupOf(vshard, foundingGroups).equals(replica.group()));
     }
 
@@ -145,8 +149,8 @@ final class SurvivingData implements AutoCloseable {
         return Objects.requireNonNull(findings.get(group));
     }
 
-    /// The latest earlier copies of vShards that no group has: in replicas that lag, or have not
-    /// made a hand-over durable.
+    /// The latest earlier copies of vShards that no group has: in replicas that lag, have not made
+    /// a hand-over durable, or can repeat their whole log.
     Map<VShardId, Salvage> olderCopies(Map<VShardId, ShardChange.Receive> wanted) {
         Map<VShardId, Salvage> found = new TreeMap<>();
         for (SurvivingReplica replica : replicas) {
@@ -162,7 +166,17 @@ final class SurvivingData implements AutoCloseable {
                     Math.max(
                             replica.committedIndex(),
                             group.best() == null ? 0 : replica.commonIndex(group.best()));
-            try (ReplayedReplica state = open(replica)) {
+            boolean isFromStart = replica.hasWholeLog(survivors, roomBytes / MEMORY_PER_LOG_BYTE);
+            SurvivingReplica start =
+                    isFromStart
+                            ? new SurvivingReplica(replica.node(), replica.stored(), 0)
+                            : replica;
+            try (ReplayedReplica state =
+                    open(
+                            replica,
+                            isFromStart
+                                    ? survivors.blank(replica.group())
+                                    : survivors.scratch(replica.node(), replica.group()))) {
                 BiConsumer<VShardId, Long> offer =
                         (vshard, index) -> {
                             ShardChange.Receive into = wanted.get(vshard);
@@ -182,7 +196,7 @@ final class SurvivingData implements AutoCloseable {
                                                                 state.copy(into, this::use)));
                             }
                         };
-                state.replay(survivors, replica, lastIndex, offer);
+                state.replay(survivors, start, lastIndex, offer);
                 wanted.keySet().forEach(vshard -> offer.accept(vshard, lastIndex));
             }
         }

@@ -51,6 +51,23 @@ public record SurvivingReplica(NodeId node, StoredReplica stored, long appliedIn
         return !isInstalling() && appliedIndex < stored.log().compacted().index();
     }
 
+    /// Whether the log has all entries since the first, and they take no more than `bytesMax`.
+    boolean hasWholeLog(Survivors survivors, long bytesMax) {
+        long bytes = 0;
+        for (long next = 1; next <= last().index(); ) {
+            List<Entry> entries =
+                    stored.log().compacted().index() == 0
+                            ? survivors.read(node, group(), next)
+                            : List.of();
+            bytes += entries.stream().mapToLong(entry -> entry.payload().length()).sum();
+            if (entries.isEmpty() || bytes > bytesMax) {
+                return false;
+            }
+            next += entries.size();
+        }
+        return true;
+    }
+
     /// Log time of an entry from the last compacted one on; 0 if unknown.
     long stampMicros(Survivors survivors, long index) {
         if (index <= stored.log().compacted().index()) {
@@ -62,8 +79,7 @@ public record SurvivingReplica(NodeId node, StoredReplica stored, long appliedIn
                 .orElse(0);
     }
 
-    /// The last index at which both logs are known to be equal (paper /// The configuration in
-    /// force.5.3); 0 for none.
+    /// The last index at which both logs are known to be equal (Raft's log matching); 0 for none.
     long commonIndex(SurvivingReplica other) {
         long first =
                 Math.max(stored.log().compacted().index(), other.stored.log().compacted().index());

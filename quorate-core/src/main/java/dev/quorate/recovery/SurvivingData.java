@@ -1,10 +1,10 @@
 package dev.quorate.recovery;
 
+import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.api.StateMachine;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.GroupId;

@@ -70,6 +70,7 @@ final class CheckCommand implements Callable<Integer> {
                 names = "--from",
                 required = true,
                 paramLabel = "NODE",
+                converter = NodeIdConverter.class,
                 description = "Id of the node whose replicas are right.")
         long from;
     }

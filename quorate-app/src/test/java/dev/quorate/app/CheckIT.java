@@ -122,7 +122,7 @@ class CheckIT {
     }
 
     private static void repair(Fleet fleet) throws IOException {
-        String json = fleet.run(2, "check", "--repair", "--from", "3", "--json").expect(0);
+        String json = fleet.run(2, "check", "--repair", "--from", "n3", "--json").expect(0);
         List<ChecksDocument.CheckedGroup> groups =
                 ReportJson.read(json, ChecksDocument.class).groups();
         assertThat(groups).hasSize(1);

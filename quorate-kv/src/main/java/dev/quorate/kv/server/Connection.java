@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Limit of the estimated size of unsent answers, in bytes.
     private static final long WINDOW_BYTES = 16L << 20;
+
+    /// How long a client that has closed its side is still served. It may be gone entirely.
+    private static final int DRAIN_SECONDS = 5;
 
     private final CommandDispatcher dispatcher;
     private final Scheduler scheduler;
@@ -120,6 +125,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             ctx.close();
         } else if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
+            Future<?> limit =
+                    ctx.executor().schedule(() -> ctx.close(), DRAIN_SECONDS, TimeUnit.SECONDS);
+            ctx.channel().closeFuture().addListener(_ -> limit.cancel(false));
             advance(ctx);
         }
     }

@@ -77,7 +77,7 @@ class CommandDispatcherTest {
         client.close();
 
         // then
-        await().until(() -> cluster.cancelled() == 2);
+        await().atMost(Duration.ofMinutes(1)).until(() -> cluster.cancelled() == 2);
         cluster.releaseReversed();
         try (Client next = new Client(server.address())) {
             assertThat(next.call("GET b")).isEqualTo("1");

@@ -13,6 +13,8 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -26,6 +28,10 @@ final class ReplayedReplica implements AutoCloseable {
 
     private final SessionedMachine state;
     private final Predicate<VShardId> isFoundedHere;
+
+    /// vShards that are recorded as owned, although their data has not arrived. A deposed leader
+    /// that has missed a move appends the first step of the next one; only a recovery commits it.
+    private final Set<VShardId> neverReceived = new TreeSet<>();
 
     /// @param isFoundedHere whether the state has had a vShard from the beginning
     ReplayedReplica(StateMachine scratch, Predicate<VShardId> isFoundedHere) {
@@ -53,15 +59,31 @@ final class ReplayedReplica implements AutoCloseable {
                     entries.subList(0, (int) Math.min(entries.size(), lastIndex - next + 1))) {
                 if (entry.kind() == Entry.Kind.SESSION_COMMAND
                         && ShardChange.isOne(entry.payload())) {
-                    ShardChange step = ShardChange.decode(entry.payload()).step();
-                    if (step instanceof ShardChange.HandOver
-                            || step instanceof ShardChange.HandOverUnchanged) {
-                        beforeHandOver.accept(step.vshard(), next - 1);
-                    }
+                    replayStep(entry, beforeHandOver);
+                } else {
+                    apply(entry);
                 }
-                apply(entry);
                 next++;
             }
+        }
+    }
+
+    private void replayStep(Entry entry, BiConsumer<VShardId, Long> beforeHandOver) {
+        ShardChange step = ShardChange.decode(entry.payload()).step();
+        VShardId vshard = step.vshard();
+        if (step instanceof ShardChange.HandOver || step instanceof ShardChange.HandOverUnchanged) {
+            beforeHandOver.accept(vshard, entry.index() - 1);
+        }
+        ShardRow before = shards().row(vshard);
+        boolean wasAbsent =
+                before == null
+                        ? !isFoundedHere.test(vshard)
+                        : before.state() == ShardRow.State.AWAY;
+        apply(entry);
+        if (!owns(vshard)) {
+            neverReceived.remove(vshard);
+        } else if (wasAbsent) {
+            neverReceived.add(vshard);
         }
     }
 
@@ -78,6 +100,11 @@ final class ReplayedReplica implements AutoCloseable {
     }
 
     /// Whether the state has all data of a vShard, as its owner.
+    boolean hasData(VShardId vshard) {
+        return owns(vshard) && !neverReceived.contains(vshard);
+    }
+
+    /// Whether the state's records make it the owner of a vShard.
     boolean owns(VShardId vshard) {
         ShardRow row = shards().row(vshard);
         return shards().isReadable(List.of(vshard), isFoundedHere)

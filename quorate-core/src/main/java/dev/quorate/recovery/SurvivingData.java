@@ -110,7 +110,7 @@ final class SurvivingData implements AutoCloseable {
         List<Claim> claims = new ArrayList<>();
         states.forEach((group, state) -> {
             ShardRow row = state.shards().row(vshard);
-            if (state.owns(vshard)) {
+            if (state.hasData(vshard)) {
                 claims.add(new Claim(group, certainMicros(group), row == null ? 0 : row.epoch()));
             } else if (row != null && row.state() == ShardRow.State.RECEIVING) {
                 states.keySet().forEach(source -> addHandedOver(source, group, row, claims));
@@ -180,7 +180,7 @@ final class SurvivingData implements AutoCloseable {
                 BiConsumer<VShardId, Long> offer =
                         (vshard, index) -> {
                             ShardChange.Receive into = wanted.get(vshard);
-                            if (into != null && state.owns(vshard)) {
+                            if (into != null && state.hasData(vshard)) {
                                 long micros =
                                         Math.min(
                                                 certainMicros(replica.group()),

@@ -22,6 +22,7 @@
     <module>quorate-transport</module>
     <module>quorate-node</module>
     <module>quorate-kv</module>
+    <module>quorate-admin</module>
     <module>quorate-sim</module>
     <module>quorate-kv-sim</module>
     <module>quorate-app</module>

@@ -6,6 +6,7 @@ module dev.quorate.core {
     requires static transitive org.jspecify;
 
     exports dev.quorate.api;
+    exports dev.quorate.backup;
     exports dev.quorate.check;
     exports dev.quorate.core;
     exports dev.quorate.enrolment;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.AdminToken;
-import dev.quorate.app.admin.NodeReport;
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.ClusterLocator;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.node.directory.NodeDirectory;

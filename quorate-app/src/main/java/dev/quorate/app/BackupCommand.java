@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.ProgressBar.Progress;
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.SecurityDocument.Done;
-import dev.quorate.app.backup.BackupProgress;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.types.VShardId;
 import java.io.IOException;

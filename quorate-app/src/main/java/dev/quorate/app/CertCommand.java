@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SecurityDocument;
-import dev.quorate.app.admin.SecurityDocument.Done;
+import dev.quorate.admin.http.SecurityDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.NodeIdentity;

@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.ChecksDocument;
-import dev.quorate.app.admin.ChecksDocument.CheckedGroup;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.ChecksDocument;
+import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
 import dev.quorate.app.cluster.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayList;

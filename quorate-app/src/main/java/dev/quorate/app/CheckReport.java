@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.ChecksDocument;
-import dev.quorate.app.admin.ChecksDocument.CheckedGroup;
+import dev.quorate.admin.http.ChecksDocument;
+import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

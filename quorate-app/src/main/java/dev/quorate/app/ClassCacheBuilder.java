@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevLayout;
@@ -41,6 +41,7 @@ public final class ClassCacheBuilder {
 
     /// Creates the cache, unless a usable one exists.
     public static void main(String[] args) {
+        NodeLog.forCommands();
         Path cache = JavaCommand.cache();
         try {
             if (!JavaCommand.isUsable(cache)) {

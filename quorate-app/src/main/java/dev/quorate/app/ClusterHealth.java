@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.ClusterInfo;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.ClusterInfo;
+import dev.quorate.admin.http.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

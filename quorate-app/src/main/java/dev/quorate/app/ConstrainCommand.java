@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SecurityDocument.Done;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.AdminToken;
-import dev.quorate.app.admin.Diagnostics;
-import dev.quorate.app.admin.DiagnosticsDocument;
-import dev.quorate.app.admin.DiagnosticsDocument.RunningProcess;
-import dev.quorate.app.admin.NodesDocument;
-import dev.quorate.app.admin.ReportJson;
-import dev.quorate.app.admin.SecurityDocument;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.Diagnostics;
+import dev.quorate.admin.http.DiagnosticsDocument;
+import dev.quorate.admin.http.DiagnosticsDocument.RunningProcess;
+import dev.quorate.admin.http.NodesDocument;
+import dev.quorate.admin.http.ReportJson;
+import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.IOException;
 import java.io.OutputStream;

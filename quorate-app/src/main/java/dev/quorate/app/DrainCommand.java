@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.NodesDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.ProgressBar.Progress;
-import dev.quorate.app.admin.NodesDocument;
-import dev.quorate.app.admin.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.TlsFilesRefused;
+import dev.quorate.admin.files.FileErrors;
+import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.kv.engine.EngineFailure;
 import dev.quorate.metadata.MetadataApplyStopped;
@@ -9,13 +10,7 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.recovery.RecoveryRefused;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +28,7 @@ final class ErrorMessages {
             case TlsFilesRefused refused -> refused.getMessage() + ".";
             case EngineFailure failed -> failed.getMessage() + ".";
             case MetadataApplyStopped stopped -> stopped.getMessage() + ".";
-            case FileSystemException file -> file.getFile() + " " + cause(file) + ".";
-            case InvalidPathException path ->
-                    ("The path \"%s\" cannot be used (%s). If it contains letters such as é or 日,"
-                                    + " run the command with LC_ALL=C.UTF-8.")
-                            .formatted(path.getInput(), path.getReason());
-            default -> null;
+            default -> FileErrors.sentence(failure);
         };
     }
 
@@ -57,31 +47,5 @@ final class ErrorMessages {
                             + " directories.",
                     e);
         }
-    }
-
-    private static String cause(FileSystemException failure) {
-        return switch (failure) {
-            case AccessDeniedException _ ->
-                    "cannot be used: permission denied%s; this command runs as %s"
-                            .formatted(
-                                    owner(Path.of(failure.getFile())),
-                                    System.getProperty("user.name"));
-            case NoSuchFileException _ -> "does not exist";
-            case FileAlreadyExistsException _ -> "exists and is not a directory";
-            case NotDirectoryException _ -> "is not a directory";
-            default -> "cannot be used: " + failure.getReason();
-        };
-    }
-
-    /// The owner of a file, or of the nearest directory above it that is readable.
-    private static String owner(Path file) {
-        for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
-            try {
-                return ", " + at + " belongs to " + Files.getOwner(at).getName();
-            } catch (IOException | UnsupportedOperationException hidden) {
-                // the directory above may be readable
-            }
-        }
-        return "";
     }
 }

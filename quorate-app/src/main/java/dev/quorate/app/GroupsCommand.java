@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.GroupsDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.ProgressBar.Progress;
-import dev.quorate.app.admin.GroupsDocument;
-import dev.quorate.app.admin.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;

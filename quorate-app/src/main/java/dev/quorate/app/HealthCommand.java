@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.ClusterInfo;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.ClusterHealth.Answer;
-import dev.quorate.app.admin.ClusterInfo;
-import dev.quorate.app.admin.ReportJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

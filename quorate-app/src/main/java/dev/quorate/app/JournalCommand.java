@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.FileDisk;

@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.raft.Entry;
 import dev.quorate.storage.GoneReplica;

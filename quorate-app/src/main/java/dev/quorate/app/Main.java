@@ -69,6 +69,7 @@ public final class Main implements Runnable {
 
     /// Runs a command and exits.
     public static void main(String[] args) {
+        NodeLog.forCommands();
         // file names, Redis replies and metrics have numbers, and for some languages Java writes
         // them with other digits
         Locale.setDefault(Locale.ENGLISH);

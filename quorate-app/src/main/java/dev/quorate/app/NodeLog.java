@@ -11,7 +11,7 @@ import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
-import dev.quorate.app.admin.AdminAccess;
+import dev.quorate.admin.http.AdminAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +26,14 @@ final class NodeLog {
     private static final Duration INITIALISED = Duration.ofSeconds(10);
 
     private NodeLog() {}
+
+    /// Selects the log configuration of commands, unless the user has named one. Must run before
+    /// the first logger is created. The file is not `logback.xml`, which would also configure
+    /// applications that have this jar.
+    static void forCommands() {
+        System.getProperties()
+                .putIfAbsent("logback.configurationFile", "dev/quorate/app/command-log.xml");
+    }
 
     /// Replaces the process's log configuration.
     ///

@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.NodesDocument;
-import dev.quorate.app.admin.SecurityDocument.Done;
+import dev.quorate.admin.http.NodesDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.StateMachine;
-import dev.quorate.app.admin.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.kv.KvStateMachines;

@@ -105,7 +105,7 @@ final class RedisListener implements AutoCloseable {
         }
         try {
             server = KvServer.start(quorate, options);
-            LOG.info("Redis listener started on {}", Reports.text(server.address()));
+            LOG.info("Redis listener started on {}", text(server.address()));
             return true;
         } catch (IOException | RuntimeException | Error e) {
             if (isOutOfDescriptors(e)) {
@@ -153,5 +153,10 @@ final class RedisListener implements AutoCloseable {
         if (open != null) {
             open.close();
         }
+    }
+
+    /// `host:port`.
+    static String text(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
     }
 }

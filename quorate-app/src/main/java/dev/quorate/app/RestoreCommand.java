@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.backup.BackupReport;
-import dev.quorate.app.backup.RestorePoint;
+import dev.quorate.admin.backup.BackupReport;
+import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,9 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminServer;
-import dev.quorate.app.admin.AdminTlsFiles;
-import dev.quorate.app.admin.TlsFilesRefused;
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.admin.http.AdminServer;
+import dev.quorate.admin.http.AdminTlsFiles;
+import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.systemd.SystemdNotifier;
 import dev.quorate.app.tracing.TraceExporter;
@@ -46,7 +47,7 @@ final class RunningNode implements AutoCloseable {
     private final Quorate quorate;
     private @Nullable TraceExporter traces;
     private final @Nullable RedisListener redis;
-    private final @Nullable AdminInterface admin;
+    private final @Nullable NodeAdmin admin;
 
     private RunningNode(QuorateConfig config) throws IOException {
         check(config);
@@ -161,18 +162,17 @@ final class RunningNode implements AutoCloseable {
                         : config.directory().resolve(files.clientAuthority()));
     }
 
-    private @Nullable AdminInterface admin(QuorateConfig config) throws IOException {
+    private @Nullable NodeAdmin admin(QuorateConfig config) throws IOException {
         if (config.doors().admin().isEmpty()) {
             return null;
         }
-        AdminInterface started =
-                AdminInterface.start(
+        NodeAdmin started =
+                NodeAdmin.start(
                         quorate,
                         config.directory(),
                         address(config.doors().admin()),
                         secure(config),
-                        () -> redis,
-                        () -> traces == null ? null : traces.counts());
+                        new RedisReports(redis, traces));
         parts.push(started);
         return started;
     }

@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SecurityDocument;
+import dev.quorate.admin.http.SecurityDocument;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SlowLogDocument;
-import dev.quorate.app.admin.SlowLogDocument.SlowCommand;
+import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.http.SlowLogDocument.SlowCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

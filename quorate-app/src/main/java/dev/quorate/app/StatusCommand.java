@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SecurityDocument;
-import dev.quorate.app.admin.SecurityDocument.Done;
-import dev.quorate.app.admin.SecurityDocument.NewToken;
+import dev.quorate.admin.http.SecurityDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.admin.http.SecurityDocument.NewToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.ActionResult;
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.ActionResult;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;

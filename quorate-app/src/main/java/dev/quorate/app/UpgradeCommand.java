@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.SecurityDocument.Done;
-import dev.quorate.app.admin.UpgradeService.Support;
-import dev.quorate.app.admin.UpgradeService.UpgradeDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.admin.http.UpgradeService.Support;
+import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.AdminRole;
-import dev.quorate.app.admin.AdminUsers.User;
-import dev.quorate.app.admin.SecurityDocument.Done;
-import dev.quorate.app.admin.UsersService.NewUser;
+import dev.quorate.admin.http.AdminRole;
+import dev.quorate.admin.http.AdminUsers.User;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.admin.http.UsersService.NewUser;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.GroupsDocument;
-import dev.quorate.app.admin.VShardsDocument;
-import dev.quorate.app.admin.VShardsDocument.Load;
+import dev.quorate.admin.http.GroupsDocument;
+import dev.quorate.admin.http.VShardsDocument;
+import dev.quorate.admin.http.VShardsDocument.Load;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;

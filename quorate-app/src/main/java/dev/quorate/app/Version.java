@@ -1,13 +1,13 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.BuildVersion;
 import picocli.CommandLine.IVersionProvider;
 
 /// The version of this program, from the manifest of its jar.
 final class Version implements IVersionProvider {
     /// The version, or `development` if the classes do not come from a jar.
     static String current() {
-        String version = Version.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
+        return BuildVersion.current();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.WhatIfDocument;
+import dev.quorate.admin.http.WhatIfDocument;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.app.admin.DecisionsDocument;
-import dev.quorate.app.admin.DecisionsDocument.Decided;
+import dev.quorate.admin.http.DecisionsDocument;
+import dev.quorate.admin.http.DecisionsDocument.Decided;
 import dev.quorate.app.cluster.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;

@@ -23,7 +23,7 @@ class ArchitectureTest {
 
     /// From the lowest to the highest; each may use those before it, except for the cases below.
     private static final List<String> MODULES =
-            List.of("storage", "transport", "node", "kv", "app");
+            List.of("storage", "transport", "node", "admin", "kv", "app");
 
     @Test
     void classesOfAllModulesAreFound() {
@@ -63,8 +63,18 @@ class ArchitectureTest {
                 .resideOutsideOfPackage("dev.quorate.app..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.helidon..", "picocli..", "ch.qos.logback..", "io.opentelemetry..")
+                .resideInAnyPackage("picocli..", "ch.qos.logback..", "io.opentelemetry..")
+                .check(ALL);
+    }
+
+    @Test
+    void onlyAdminUsesHelidonAndMicrometer() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("dev.quorate.admin..", "dev.quorate.examples..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.helidon..", "io.micrometer..")
                 .check(ALL);
     }
 
@@ -114,7 +124,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "transport", "node", "kv", "sim", "app"})
+    @ValueSource(strings = {"storage", "transport", "node", "admin", "kv", "sim", "app"})
     void packagesHaveNoCycles(String module) {
         slices().matching("dev.quorate." + module + ".(**)")
                 .should()

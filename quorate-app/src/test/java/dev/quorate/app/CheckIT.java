@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.ChecksDocument;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.StateMachine;
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.ChecksDocument;
-import dev.quorate.app.admin.ReportJson;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;

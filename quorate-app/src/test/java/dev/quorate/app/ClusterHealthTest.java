@@ -2,9 +2,9 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.admin.http.ClusterInfo;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.ClusterHealth.Answer;
-import dev.quorate.app.admin.ClusterInfo;
-import dev.quorate.app.admin.NodeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.quorate.app;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;

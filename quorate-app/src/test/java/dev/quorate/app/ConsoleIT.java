@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminToken;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminToken;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;

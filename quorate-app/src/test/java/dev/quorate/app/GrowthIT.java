@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.AdminToken;
-import dev.quorate.app.admin.NodeReport;
-import dev.quorate.app.admin.NodesDocument;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;

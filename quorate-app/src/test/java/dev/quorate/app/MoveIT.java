@@ -3,12 +3,12 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.AdminToken;
-import dev.quorate.app.admin.DecisionsDocument;
-import dev.quorate.app.admin.DecisionsDocument.Decided;
-import dev.quorate.app.admin.GroupsDocument;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.DecisionsDocument;
+import dev.quorate.admin.http.DecisionsDocument.Decided;
+import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.types.KeySlot;

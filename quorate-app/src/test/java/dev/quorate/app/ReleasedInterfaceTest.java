@@ -3,11 +3,11 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
-import dev.quorate.app.admin.ActionResult;
-import dev.quorate.app.admin.ClusterInfo;
-import dev.quorate.app.admin.NodeReport;
-import dev.quorate.app.admin.NodesDocument;
-import dev.quorate.app.admin.SecurityDocument;
+import dev.quorate.admin.http.ActionResult;
+import dev.quorate.admin.http.ClusterInfo;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.NodesDocument;
+import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.app.cluster.DevLayout;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.node.config.SettingKey;

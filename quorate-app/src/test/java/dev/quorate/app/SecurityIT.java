@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminToken;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;

@@ -2,8 +2,8 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.app.admin.NodeReport;
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.ReportJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

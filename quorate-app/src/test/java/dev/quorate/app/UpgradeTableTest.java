@@ -2,8 +2,8 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.app.admin.UpgradeService.Support;
-import dev.quorate.app.admin.UpgradeService.UpgradeDocument;
+import dev.quorate.admin.http.UpgradeService.Support;
+import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

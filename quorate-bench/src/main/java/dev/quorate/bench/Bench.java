@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.files.FileTree;
+import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.app.files.FileTree;
 import dev.quorate.bench.BenchResults.Measurement;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
-import dev.quorate.app.files.FileTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.PidFile;

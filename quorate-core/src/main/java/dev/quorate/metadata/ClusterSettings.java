@@ -34,6 +34,12 @@ public final class ClusterSettings {
     /// Prefix of the settings that hold the users of the admin interface. Free text.
     public static final String ADMIN_USER = "admin.user.";
 
+    /// Prefix of the settings that hold the users of the store. Free text.
+    public static final String REDIS_USER = "redis.user.";
+
+    /// Changes when a restore has replaced users. Free text.
+    public static final String USERS_RESTORED = "cluster.users-restored";
+
     /// Maximum number of characters of a key.
     public static final int KEY_LENGTH_MAX = 128;
 

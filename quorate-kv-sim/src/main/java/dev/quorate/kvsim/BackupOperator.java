@@ -1,11 +1,11 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
-import dev.quorate.kv.backup.StoreExport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -123,13 +123,13 @@ final class BackupOperator {
         });
     }
 
-    private static StoreExport export(StoreProcess process) {
-        return new StoreExport(process.node.wholeState(), process.node::group, process);
+    private static ClusterExport export(StoreProcess process) {
+        return new ClusterExport(process.node.wholeState(), process.node::group, process);
     }
 
     private void backUp(StoreProcess process) {
         int pieceBytes = store.random.pick(List.of(300, 2_000));
-        try (StoreExport.Cut cut = export(process).cut()) {
+        try (ClusterExport.Cut cut = export(process).cut()) {
             List<List<Bytes>> pieces = new ArrayList<>();
             for (VShardId vshard : CommandMix.VSHARDS) {
                 pieces.add(new ArrayList<>());

@@ -2,8 +2,8 @@ package dev.quorate.kvsim;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
+import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.EngineReference;
-import dev.quorate.kv.state.ExportRequest;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;

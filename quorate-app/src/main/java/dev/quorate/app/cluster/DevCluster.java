@@ -1,8 +1,8 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.app.admin.AdminClient;
-import dev.quorate.app.admin.AdminClient.AdminEndpoint;
-import dev.quorate.app.admin.NodeReport;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.app.files.FileTree;
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.node.Founders;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;

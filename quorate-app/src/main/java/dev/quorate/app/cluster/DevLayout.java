@@ -1,6 +1,6 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.app.admin.ReportJson;
+import dev.quorate.admin.http.ReportJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,6 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.coordination.SharedSettings;
 import java.util.Collections;
 import java.util.Map;
@@ -10,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 /// Where the users of the Redis listeners are kept, and the rules of each as text. Thread-safe.
 public interface UserStore {
     /// Prefix of the cluster settings that hold the rules of users.
-    String PREFIX = "redis.user.";
+    String PREFIX = ClusterSettings.REDIS_USER;
 
     /// The cluster setting that changes when a restore has replaced users.
-    String RESTORED = "cluster.users-restored";
+    String RESTORED = ClusterSettings.USERS_RESTORED;
 
     /// Rules by name. Changes are seen in later calls.
     Map<String, String> users();

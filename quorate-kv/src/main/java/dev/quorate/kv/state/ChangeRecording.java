@@ -2,6 +2,8 @@ package dev.quorate.kv.state;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RowChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;

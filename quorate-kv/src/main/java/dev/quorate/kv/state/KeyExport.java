@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.types.Bytes;

@@ -5,6 +5,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;

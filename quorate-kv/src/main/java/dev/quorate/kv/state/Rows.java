@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -34,7 +35,7 @@ final class Rows {
     private static final byte GENERATIONS = 1;
 
     private static final byte STATUS = 0;
-    private static final byte DATA = 1;
+    private static final byte DATA = ExportRequest.KEY_ROW;
     private static final byte EXPIRY = 2;
     private static final byte REMEMBERED = 3;
     private static final byte FIELD = 4;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvWrite;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;

@@ -3,6 +3,8 @@ package dev.quorate.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;

@@ -1,0 +1,45 @@
+package dev.quorate.admin;
+
+import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.metrics.Metric;
+import java.util.List;
+import java.util.Map;
+
+/// What the admin interface shows of a program's listener for clients, such as the store's Redis
+/// listener. Called from any thread.
+public interface ClientListener {
+    /// A program that reports no listener.
+    ClientListener NONE = () -> State.NONE;
+
+    /// Whether clients can connect.
+    enum State {
+        /// The node has no listener.
+        NONE,
+        /// It opens when the node can serve.
+        STARTING,
+        OPEN
+    }
+
+    /// The present state.
+    State state();
+
+    /// `host:port`; empty unless it is open.
+    default String address() {
+        return "";
+    }
+
+    /// Counters for `/v1/status`, by name.
+    default Map<String, Long> counters() {
+        return Map.of();
+    }
+
+    /// The latest slow commands, latest first.
+    default List<SlowLogDocument.SlowCommand> slowCommands() {
+        return List.of();
+    }
+
+    /// Further metrics. Called once.
+    default List<Metric> metrics() {
+        return List.of();
+    }
+}

@@ -1,0 +1,192 @@
+package dev.quorate.admin;
+
+import dev.quorate.admin.backup.BackupJobs;
+import dev.quorate.admin.files.FileErrors;
+import dev.quorate.admin.http.AdminAccess;
+import dev.quorate.admin.http.AdminRoutes;
+import dev.quorate.admin.http.AdminServer;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.AdminUsers;
+import dev.quorate.admin.http.BackupsService;
+import dev.quorate.admin.http.ChecksService;
+import dev.quorate.admin.http.ClusterInfo;
+import dev.quorate.admin.http.Diagnostics;
+import dev.quorate.admin.http.DiagnosticsDocument;
+import dev.quorate.admin.http.GroupsService;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.NodesService;
+import dev.quorate.admin.http.PlacementService;
+import dev.quorate.admin.http.SecurityService;
+import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.http.UpgradeService;
+import dev.quorate.admin.http.UsersService;
+import dev.quorate.admin.http.VShardsDocument;
+import dev.quorate.admin.metrics.DiskUsage;
+import dev.quorate.admin.metrics.Metrics;
+import dev.quorate.admin.metrics.MetricsText;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.coordination.SharedSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// The admin interface of a node, also of one that runs inside another program: health checks,
+/// status, metrics, and the requests of `quorate status`, `nodes`, `token` and `cert`.
+///
+/// ```java
+/// try (Quorate node = Quorate.start(config, machines);
+///         NodeAdmin admin = NodeAdmin.start(node, directory, address)) {
+/// ```
+public final class NodeAdmin implements AutoCloseable {
+    private final AdminServer server;
+    private final BackupJobs backups;
+
+    private NodeAdmin(AdminServer server, BackupJobs backups) {
+        this.server = server;
+        this.backups = backups;
+    }
+
+    /// Starts to listen.
+    ///
+    /// @param directory the node's directory, for the token that changes require
+    /// @param address port 0 takes a free one; requests from other hosts need the node's token,
+    ///   except health checks and metrics
+    /// @throws IllegalStateException if the address cannot be bound
+    /// @throws IOException if the token cannot be written
+    public static NodeAdmin start(Quorate node, Path directory, InetSocketAddress address)
+            throws IOException {
+        return start(node, directory, address, null, ClientListener.NONE);
+    }
+
+    /// Starts to listen, for a program with further listeners.
+    ///
+    /// @param secure the listener with TLS for other hosts; null for none
+    public static NodeAdmin start(
+            Quorate node,
+            Path directory,
+            InetSocketAddress address,
+            AdminServer.@Nullable TlsListener secure,
+            ClientListener clients)
+            throws IOException {
+        long self = node.view().self().value();
+        AdminToken token = AdminToken.openOrCreate(directory);
+        AdminUsers users = new AdminUsers(new ClusterSettingsStore(node.settings()));
+        BackupJobs backups = new BackupJobs(node, FileErrors::sentence, directory);
+        NodeViews views = new NodeViews(node, directory, backups, clients);
+        AdminRoutes routes =
+                new AdminRoutes(
+                        views,
+                        new AdminActions(node),
+                        new SecurityService(self, node.security()),
+                        new NodesService(self, node.membership()),
+                        new GroupsService(node),
+                        new PlacementService(node, directory),
+                        new BackupsService(backups),
+                        new UsersService(users),
+                        new UpgradeService(self, BuildVersion.current(), node.upgrade()),
+                        new ChecksService(node));
+        AdminServer server =
+                AdminServer.start(address, secure, routes, new AdminAccess(token, users));
+        views.url = server.url();
+        return new NodeAdmin(server, backups);
+    }
+
+    /// The address, such as `http://127.0.0.1:8081`.
+    public String url() {
+        return server.url();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        backups.close();
+    }
+
+    /// The cluster's settings as the store of users.
+    private record ClusterSettingsStore(SharedSettings settings) implements AdminUsers.Store {
+        /// Longer than an election.
+        private static final Duration CONFIRM = Duration.ofSeconds(2);
+
+        @Override
+        public SortedMap<String, String> all() {
+            return settings.all().now();
+        }
+
+        @Override
+        public void set(String name, String value) {
+            settings.set(name, value);
+        }
+
+        @Override
+        public boolean confirm() {
+            return settings.confirm(CONFIRM);
+        }
+    }
+
+    /// The node's current state.
+    private static final class NodeViews implements AdminRoutes.Views {
+        private static final Duration DISK_AGE_MAX = Duration.ofSeconds(5);
+
+        private final Quorate node;
+        private final Path directory;
+        private final BackupJobs backups;
+        private final ClientListener clients;
+        private volatile String url = "";
+        private @Nullable DiskUsage disk;
+        private long diskNanos;
+
+        NodeViews(Quorate node, Path directory, BackupJobs backups, ClientListener clients) {
+            this.node = node;
+            this.directory = directory;
+            this.backups = backups;
+            this.clients = clients;
+        }
+
+        @Override
+        public NodeReport report() {
+            return Reports.of(node, clients, url);
+        }
+
+        /// Reads the sizes of all files, so it must not run for each of many requests.
+        private synchronized DiskUsage disk() {
+            DiskUsage measured = disk;
+            if (measured == null || System.nanoTime() - diskNanos > DISK_AGE_MAX.toNanos()) {
+                measured = DiskUsage.of(directory);
+                disk = measured;
+                diskNanos = System.nanoTime();
+            }
+            return measured;
+        }
+
+        @Override
+        public ClusterInfo clusterInfo() {
+            return Reports.clusterInfo(node, clients);
+        }
+
+        @Override
+        public VShardsDocument vshards() {
+            return VShardsDocument.of(node.view(), node.load());
+        }
+
+        @Override
+        public SlowLogDocument slowLog() {
+            return new SlowLogDocument(node.view().self().value(), clients.slowCommands());
+        }
+
+        @Override
+        public DiagnosticsDocument diagnostics() {
+            return Diagnostics.running(
+                    node.view().self().value(), directory, BuildVersion.current());
+        }
+
+        @Override
+        public String metrics() {
+            return MetricsText.of(
+                    Metrics.all(clients.metrics()),
+                    Reports.figures(node, clients, disk(), backups.progress().archive()));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quorate.admin.backup;
+
+import dev.quorate.node.Quorate;
+import dev.quorate.node.StateRestore;
+import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/// Loads a backup into a cluster without keys. Blocks.
+final class BackupLoader {
+    private final Quorate node;
+    private final ClusterExport groups;
+    private final JobCounters counters;
+
+    BackupLoader(Quorate node, JobCounters counters) {
+        this.node = node;
+        this.counters = counters;
+        groups = new ClusterExport(node);
+    }
+
+    /// Loads a backup. Verifies all checksums first.
+    ///
+    /// @return a sentence with the result
+    String load(BackupDirectory source) throws IOException {
+        BackupDirectory.Content content = source.verified();
+        counters.requireWanted();
+        counters.keys(content.keys());
+        StateRestore restore = node.restore();
+        long number = restore.begin(content.id(), groups::requireEmpty);
+        String users = restoreUsers(source.users(content), number);
+        VShardWorkers.forAll(
+                VShardId.all(),
+                vshard -> {
+                    load(source, content, restore, number, vshard);
+                    counters.addVShards(1);
+                    return "";
+                });
+        restore.end(content.id(), number);
+        return "Backup %s is restored: %d keys. It is of cluster %s, as of %s.%s"
+                .formatted(content.id(), content.keys(), content.cluster(), content.time(), users);
+    }
+
+    /// Loads the state of a moment: the latest backup before it, and the changes up to it.
+    ///
+    /// @param directory with backups and archived changes
+    /// @return a sentence with the result
+    String load(Path directory, Instant moment) throws IOException {
+        long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
+        BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
+        BackupDirectory.Content content = source.verified();
+        counters.requireWanted();
+        counters.keys(content.keys());
+        StateRestore restore = node.restore();
+        SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
+        // names the moment, so that an interrupted restore can be repeated
+        String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
+        long number = restore.begin(name, groups::requireEmpty);
+        String users = restoreUsers(saved, number);
+        long[] pieces = new long[VShardId.COUNT];
+        VShardWorkers.forAll(
+                VShardId.all(),
+                vshard -> {
+                    pieces[vshard.value()] = -1;
+                    if (restore.isLoading(number, vshard)) {
+                        try (PieceReader in = source.open(content, vshard)) {
+                            pieces[vshard.value()] =
+                                    restore.load(number, vshard, 0, () -> pieces(in));
+                        }
+                    }
+                    return "";
+                });
+        ChangeLoader changes = new ChangeLoader(restore, number, pieces, counters);
+        try (ChangeReader in = ArchivedMoments.changesAfter(source)) {
+            changes.load(in, untilMicros);
+        }
+        VShardWorkers.forAll(
+                VShardId.all(),
+                vshard -> {
+                    if (changes.end(vshard)) {
+                        restore.activate(number, vshard, untilMicros);
+                    }
+                    counters.addVShards(1);
+                    return "";
+                });
+        restore.end(name, number);
+        return "The state of %s is restored, from backup %s and the changes after it.%s"
+                .formatted(moment, content.id(), users);
+    }
+
+    /// Must run before the first vShard is activated: its keys can be read from then on.
+    private String restoreUsers(@Nullable SavedUsers users, long number) {
+        return users == null
+                ? " " + BackupReport.NO_USERS
+                : users.restoreInto(node.settings(), number);
+    }
+
+    private void load(
+            BackupDirectory source,
+            BackupDirectory.Content content,
+            StateRestore restore,
+            long number,
+            VShardId vshard)
+            throws IOException {
+        try (PieceReader in = source.open(content, vshard)) {
+            restore.load(number, vshard, () -> pieces(in), content.stampMicros());
+        }
+    }
+
+    private Iterator<Bytes> pieces(PieceReader in) {
+        return new Iterator<>() {
+            private @Nullable Bytes next = read();
+
+            private @Nullable Bytes read() {
+                try {
+                    return in.next();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+
+            @Override
+            public boolean hasNext() {
+                return next != null;
+            }
+
+            @Override
+            public Bytes next() {
+                Bytes piece = next;
+                if (piece == null) {
+                    throw new NoSuchElementException();
+                }
+                counters.addBytes(piece.length());
+                next = read();
+                return piece;
+            }
+        };
+    }
+}

@@ -1,0 +1,311 @@
+package dev.quorate.admin.backup;
+
+import dev.quorate.node.Quorate;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.coordination.Subscription;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes all changes beside the backups of a directory, until it is closed. When changes were
+/// lost, it begins a new sequence of files and has a new backup taken. Thread-safe.
+final class ChangeArchive implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeArchive.class);
+    private static final long ROUND_MILLIS = 1_000;
+    private static final long RETRY_MILLIS_MAX = 20_000;
+    private static final double MILLIS_PER_SECOND = 1_000;
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+    private static final Duration START_MAX = Duration.ofSeconds(30);
+    private static final long CLOSE_SECONDS_MAX = 3;
+
+    /// After a start the node compares its clock with others. Until then it may be wrong, and so
+    /// would be the times in the archive.
+    private static final Duration CLOCK_COMPARED = Duration.ofSeconds(5);
+
+    private static final Duration BACKUP_AGE_MAX = Duration.ofHours(24);
+    private static final Duration BACKUP_RETRY = Duration.ofMinutes(1);
+
+    /// Files that no backup needs are kept for this long: the first backup may not be complete yet.
+    private static final Duration UNUSED_MAX = Duration.ofDays(2);
+
+    /// Changes of users that one round stores; of more, only the last one is added.
+    private static final int USER_CHANGES_MAX = 16;
+
+    private final Quorate node;
+    private final Path backups;
+    private final Runnable backup;
+    private final Function<Exception, String> explanation;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    // null until the first round of a sequence
+    private @Nullable ChangePosition position;
+    private long bytes;
+    private String problem = "";
+
+    /// The last moment that can be restored; at first the beginning of the archive.
+    private Instant restorable = Instant.now();
+
+    private boolean isRestorable;
+
+    /// Latest backup that the present sequence follows; null for none.
+    private @Nullable Latest latest;
+
+    private @Nullable Instant lastTry;
+
+    /// Whether to create the directory. Not after a restart: its disk may not be mounted.
+    private boolean creates;
+
+    /// Pause before the next sequence; longer while none can begin, for example on a full disk.
+    private long retryMillis = ROUND_MILLIS;
+
+    private record Latest(Path backup, Instant at) {}
+
+    /// Begins to archive.
+    ///
+    /// @param creates whether to create the directory, if it does not exist
+    /// @param backup begins to take a backup, unless another job runs
+    /// @param explanation a sentence about an unexpected failure
+    ChangeArchive(
+            Quorate node,
+            Path backups,
+            boolean creates,
+            Runnable backup,
+            Function<Exception, String> explanation) {
+        this.node = node;
+        this.backups = backups;
+        this.creates = creates;
+        this.backup = backup;
+        this.explanation = explanation;
+        Thread.ofVirtual().name("quorate-archive").start(this::run);
+    }
+
+    Path backups() {
+        return backups;
+    }
+
+    /// Creates the directory again, if it does not exist any more.
+    synchronized void create() {
+        creates = true;
+    }
+
+    private synchronized boolean creates() {
+        return creates;
+    }
+
+    /// A position before everything that is written from now on; null while there is none.
+    synchronized @Nullable ChangePosition position() {
+        return position;
+    }
+
+    /// Waits until changes are recorded.
+    ///
+    /// @throws BackupFailed if that lasts too long
+    synchronized void awaitStart() throws IOException {
+        long endNanos = System.nanoTime() + START_MAX.toNanos();
+        try {
+            while (position == null) {
+                if (System.nanoTime() - endNanos >= 0) {
+                    throw new BackupFailed(
+                            "the archive of changes has not begun yet, and will try again: "
+                                    + problem);
+                }
+                TimeUnit.MILLISECONDS.timedWait(this, ROUND_MILLIS);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", stopping);
+        }
+    }
+
+    /// A backup is complete that begins at a position.
+    synchronized void backedUp(Path complete, ChangePosition from) {
+        ChangePosition present = position;
+        if (present != null && present.sequence().equals(from.sequence())) {
+            latest = new Latest(complete, Instant.now());
+        }
+        try {
+            deleteUnused();
+        } catch (IOException | BackupFailed kept) {
+            LOG.warn("Old changes in {} were not deleted: {}", backups, kept.getMessage());
+        }
+    }
+
+    synchronized ArchiveProgress progress() {
+        return new ArchiveProgress(
+                backups.toString(),
+                isRestorable ? restorable.truncatedTo(ChronoUnit.MILLIS).toString() : "",
+                restorable.until(Instant.now(), ChronoUnit.MILLIS) / MILLIS_PER_SECOND,
+                bytes,
+                problem);
+    }
+
+    private void run() {
+        try {
+            while (!node.awaitReady(Duration.ZERO)
+                    && !closing.await(ROUND_MILLIS, TimeUnit.MILLISECONDS)) {
+                // the groups are not known yet
+            }
+            long waitMillis = CLOCK_COMPARED.minus(node.status().uptime()).toMillis();
+            closing.await(waitMillis, TimeUnit.MILLISECONDS);
+            while (closing.getCount() > 0) {
+                try {
+                    follow();
+                } catch (BackupFailed | ChangesMissed | WholeState.Failed expected) {
+                    problem(String.valueOf(expected.getMessage()), null);
+                } catch (IOException | RuntimeException again) {
+                    problem(explanation.apply(again), again);
+                }
+                reset();
+                closing.await(retryMillis, TimeUnit.MILLISECONDS);
+                retryMillis = Math.min(RETRY_MILLIS_MAX, 2 * retryMillis);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private synchronized void problem(String sentence, @Nullable Exception cause) {
+        if (!sentence.equals(problem)) {
+            LOG.warn("The archive of changes in {} begins again: {}", backups, sentence, cause);
+        }
+        problem = sentence;
+    }
+
+    private synchronized void reset() {
+        position = null;
+        latest = null;
+        bytes = 0;
+    }
+
+    /// Writes one sequence.
+    private void follow() throws IOException, InterruptedException {
+        BackupDirectory.requireTarget(backups, node.view().cluster());
+        ChangeFollower follower = new ChangeFollower(node, BYTES_MAX);
+        BlockingDeque<ChangeReader.UsersChange> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
+        try (Subscription _ = followUsers(users);
+                ChangeWriter out = new ChangeWriter(backups, creates())) {
+            do {
+                String late = "";
+                try {
+                    ChangeFollower.Round round = follower.round();
+                    for (var change = users.poll(); change != null; change = users.poll()) {
+                        out.writeUsers(change);
+                    }
+                    out.write(round.changes(), round.untilMicros());
+                    written(out, round.untilMicros());
+                    if (round.isLast()) {
+                        throw new ChangesMissed("clients write more than can be archived");
+                    }
+                } catch (WholeState.Failed noAnswer) {
+                    late = String.valueOf(noAnswer.getMessage());
+                }
+                synchronized (this) {
+                    problem = late;
+                }
+                if (isBackupDue()) {
+                    backup.run();
+                }
+            } while (!closing.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
+        } finally {
+            follower.end();
+        }
+    }
+
+    private Subscription followUsers(BlockingDeque<ChangeReader.UsersChange> changes) {
+        return node.settings()
+                .all()
+                .listen((before, after) -> {
+                    SavedUsers users = SavedUsers.of(after);
+                    if (!users.equals(SavedUsers.of(before))) {
+                        var change =
+                                new ChangeReader.UsersChange(node.wholeState().nowMicros(), users);
+                        while (!changes.offerLast(change)) {
+                            changes.pollLast();
+                        }
+                    }
+                });
+    }
+
+    private synchronized void written(ChangeWriter out, long untilMicros) {
+        position = out.position();
+        bytes = out.bytes();
+        retryMillis = ROUND_MILLIS;
+        creates = false;
+        if (latest != null) {
+            restorable = Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);
+            isRestorable = true;
+        }
+        notifyAll();
+    }
+
+    private synchronized boolean isBackupDue() {
+        Instant now = Instant.now();
+        Latest last = latest;
+        if (last != null && !Files.exists(last.backup())) {
+            last = null; // it was deleted
+            latest = null;
+        }
+        boolean isDue =
+                position != null
+                        && (last == null || last.at().plus(BACKUP_AGE_MAX).isBefore(now))
+                        && (lastTry == null || lastTry.plus(BACKUP_RETRY).isBefore(now));
+        if (isDue) {
+            lastTry = now;
+        }
+        return isDue;
+    }
+
+    /// Deletes files with changes before the oldest backup of their sequence.
+    private void deleteUnused() throws IOException {
+        List<ChangePosition> used = new ArrayList<>();
+        for (BackupDirectory one : BackupDirectory.in(backups)) {
+            ChangePosition start = ChangePosition.of(one.described().changes());
+            if (start != null) {
+                used.add(start);
+            }
+        }
+        List<Path> all;
+        try (Stream<Path> files = Files.list(ChangePosition.directory(backups))) {
+            all = files.toList();
+        }
+        Instant limit = Instant.now().minus(UNUSED_MAX);
+        for (Path file : all) {
+            ChangePosition start = ChangePosition.ofFile(file);
+            if (start != null
+                    && used.stream().noneMatch(start::isNeededFor)
+                    && Files.getLastModifiedTime(file).toInstant().isBefore(limit)) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /// Ends the archive after its present round, or without it if a group does not answer.
+    @Override
+    public void close() {
+        closing.countDown();
+        try {
+            if (!ended.await(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("The archive of changes in {} ends without its last round", backups);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.quorate.admin.backup;
+
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.node.coordination.SharedSettings;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The Redis and admin users of a cluster at one moment, with the hashes of their passwords and
+/// tokens.
+///
+/// @param settings the cluster settings that define them
+record SavedUsers(SortedMap<String, String> settings) {
+    private static final Duration CONFIRM = Duration.ofSeconds(3);
+
+    /// The present users of a cluster.
+    ///
+    /// @throws BackupFailed if this node may have old ones
+    static SavedUsers confirmed(SharedSettings cluster) {
+        if (!cluster.confirm(CONFIRM)) {
+            throw new BackupFailed(
+                    "group 0 does not confirm this node's users: take the backup on another node");
+        }
+        return of(cluster.all().now());
+    }
+
+    /// The users among the settings of a cluster.
+    static SavedUsers of(Map<String, String> all) {
+        SortedMap<String, String> users = new TreeMap<>();
+        all.forEach((name, value) -> {
+            boolean isUser =
+                    name.startsWith(ClusterSettings.REDIS_USER)
+                            || name.startsWith(ClusterSettings.ADMIN_USER);
+            if (isUser && !value.isEmpty()) {
+                users.put(name, value);
+            }
+        });
+        return new SavedUsers(users);
+    }
+
+    static SavedUsers decode(Bytes encoded) {
+        Map<String, String> users = new TreeMap<>();
+        BytesReader in = new BytesReader(encoded);
+        while (in.hasMore()) {
+            users.put(in.bytes().toUtf8(), in.bytes().toUtf8());
+        }
+        return of(users);
+    }
+
+    Bytes encode() {
+        BytesWriter out = new BytesWriter();
+        settings.forEach((name, value) -> out.bytes(Bytes.utf8(name)).bytes(Bytes.utf8(value)));
+        return out.finish();
+    }
+
+    /// Adds the users to a cluster. A user who has a credential there keeps it: it is newer than
+    /// the backup, and the operator may be using it for this restore. Idempotent.
+    ///
+    /// @param restore the number of the restore
+    /// @return sentences for the operator, each after a space
+    String restoreInto(SharedSettings cluster, long restore) {
+        if (settings.isEmpty()) {
+            return "";
+        }
+        List<String> kept = new ArrayList<>();
+        settings.forEach((name, saved) -> {
+            String present = cluster.get(name);
+            if (present.equals(saved)) {
+                return;
+            }
+            if (present.isEmpty() || List.of(present.split(" ")).contains("nopass")) {
+                cluster.set(name, saved);
+            } else {
+                kept.add(name);
+            }
+        });
+        if (!cluster.get(ClusterSettings.USERS_RESTORED).equals(Long.toString(restore))) {
+            cluster.set(ClusterSettings.USERS_RESTORED, Long.toString(restore));
+        }
+        String restored = " Users restored: %d.".formatted(settings.size() - kept.size());
+        return kept.isEmpty()
+                ? restored
+                : restored + " Kept as this cluster defines them: " + String.join(", ", kept) + ".";
+    }
+}

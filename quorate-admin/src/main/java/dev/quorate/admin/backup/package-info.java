@@ -1,0 +1,10 @@
+/// Backups of the whole cluster to a directory, the archive of later changes beside them, and their
+/// way into a new cluster.
+///
+/// Start with [dev.quorate.admin.backup.BackupJobs]; the cut is made by
+/// [dev.quorate.node.WholeState]. The archive is written by `ChangeArchive`, see
+/// `docs/adr/0028-point-in-time-restore.md`.
+@NullMarked
+package dev.quorate.admin.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,55 @@
+package dev.quorate.admin.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Explains failures of the file system.
+public final class FileErrors {
+    private FileErrors() {}
+
+    /// The explanation; null for another kind of failure.
+    public static @Nullable String sentence(Throwable failure) {
+        return switch (failure) {
+            case FileSystemException file -> file.getFile() + " " + cause(file) + ".";
+            case InvalidPathException path ->
+                    ("The path \"%s\" cannot be used (%s). If it contains letters such as é or 日,"
+                                    + " run the command with LC_ALL=C.UTF-8.")
+                            .formatted(path.getInput(), path.getReason());
+            default -> null;
+        };
+    }
+
+    private static String cause(FileSystemException failure) {
+        return switch (failure) {
+            case AccessDeniedException _ ->
+                    "cannot be used: permission denied%s; this command runs as %s"
+                            .formatted(
+                                    owner(Path.of(failure.getFile())),
+                                    System.getProperty("user.name"));
+            case NoSuchFileException _ -> "does not exist";
+            case FileAlreadyExistsException _ -> "exists and is not a directory";
+            case NotDirectoryException _ -> "is not a directory";
+            default -> "cannot be used: " + failure.getReason();
+        };
+    }
+
+    /// The owner of a file, or of the nearest directory above it that is readable.
+    private static String owner(Path file) {
+        for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
+            try {
+                return ", " + at + " belongs to " + Files.getOwner(at).getName();
+            } catch (IOException | UnsupportedOperationException hidden) {
+                // the directory above may be readable
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,208 @@
+package dev.quorate.admin.http;
+
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.HttpRules;
+import io.helidon.webserver.http.HttpService;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import org.jspecify.annotations.Nullable;
+
+/// Routes of the admin interface: `GET /health/live` and `/health/ready` (`/health` is the same),
+/// `GET /metrics`, `GET /v1/status`, `GET /v1/cluster-info`, `GET /v1/vshards`, `GET /v1/slowlog`,
+/// `GET /v1/diagnostics`, the services, and the console for browsers ([ConsoleFiles]). Transfers
+/// leadership: `POST /v1/groups/GROUP/transfer?to=NODE`.
+///
+/// A transfer must carry the header [#ACTION_HEADER]. A web page cannot send it to another origin,
+/// so no page in a browser can trigger a transfer.
+///
+/// @param views the node's state
+/// @param actions executes operators' requests; may block
+/// @param security certificates and join tokens
+/// @param nodes the nodes of the cluster
+/// @param groups the groups of data, usually a [GroupsService]
+/// @param placement plans and decisions, usually a [PlacementService]
+/// @param backups usually a [BackupsService]
+/// @param users usually a [UsersService]
+/// @param upgrade usually an [UpgradeService]
+/// @param checks usually a [ChecksService]
+public record AdminRoutes(
+        Views views,
+        OperatorActions actions,
+        HttpService security,
+        HttpService nodes,
+        HttpService groups,
+        HttpService placement,
+        HttpService backups,
+        HttpService users,
+        HttpService upgrade,
+        HttpService checks)
+        implements HttpService {
+    /// Header that a transfer must carry, with any value.
+    public static final String ACTION_HEADER = "X-Quorate-Wish";
+
+    /// Path of the placement of the vShards.
+    static final String VSHARDS = "/v1/vshards";
+
+    /// Path of a node's [NodeReport].
+    static final String STATUS = "/v1/status";
+
+    /// Path of the slow log.
+    static final String SLOW_LOG = "/v1/slowlog";
+
+    /// Path of the documents for bug reports.
+    static final String DIAGNOSTICS = "/v1/diagnostics";
+
+    private static final HeaderName ACTION = HeaderNames.create(ACTION_HEADER);
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    /// Source of the node's state; called for each request, from any thread; must not block for
+    /// long.
+    public interface Views {
+        /// The state for people and commands.
+        NodeReport report();
+
+        /// The state for programs.
+        ClusterInfo clusterInfo();
+
+        /// The placement of the vShards.
+        VShardsDocument vshards();
+
+        /// The slow commands of Redis clients.
+        SlowLogDocument slowLog();
+
+        /// What explains a problem of the node.
+        DiagnosticsDocument diagnostics();
+
+        /// The metrics, in the text format of Prometheus.
+        String metrics();
+    }
+
+    /// Operators' requests that this server passes to the node.
+    public interface OperatorActions {
+        /// Transfers the leadership of a group that this node leads.
+        ///
+        /// @param target the new leader; null for the most suitable follower
+        ActionResult transfer(long group, @Nullable Long target);
+    }
+
+    @Override
+    public void routing(HttpRules rules) {
+        rules.register(SecurityService.PATH, security)
+                .register(NodesService.PATH, nodes)
+                .register(GroupsService.PATH, groups)
+                .register(PlacementService.PATH, placement)
+                .register(BackupsService.PATH, backups)
+                .register(UsersService.PATH, users)
+                .register(UpgradeService.PATH, upgrade)
+                .register(ChecksService.PATH, checks)
+                .register(new ConsoleFiles())
+                .get(
+                        VSHARDS,
+                        (_, response) ->
+                                send(response, Status.OK_200, ReportJson.write(views.vshards())))
+                .get(
+                        SLOW_LOG,
+                        (_, response) ->
+                                ChangeHandler.send(response, Status.OK_200, views.slowLog()))
+                .get(
+                        DIAGNOSTICS,
+                        (_, response) ->
+                                ChangeHandler.send(response, Status.OK_200, views.diagnostics()))
+                .post(
+                        "/v1/groups/{group}/transfer",
+                        (request, response) -> transfer(actions, request, response))
+                .get("/metrics", (_, response) -> metrics(views, response))
+                .get("/health", (_, response) -> ready(views, response))
+                .get("/health/ready", (_, response) -> ready(views, response))
+                .get("/health/live", (_, response) -> live(views, response))
+                .get(
+                        "/v1/cluster-info",
+                        (_, response) ->
+                                send(
+                                        response,
+                                        Status.OK_200,
+                                        ReportJson.write(views.clusterInfo())))
+                .get(
+                        STATUS,
+                        (_, response) ->
+                                send(response, Status.OK_200, ReportJson.write(views.report())));
+    }
+
+    private static void transfer(
+            OperatorActions actions, ServerRequest request, ServerResponse response) {
+        if (!request.headers().contains(ACTION)) {
+            answer(
+                    response,
+                    ActionResult.refused("INVALID", "the header " + ACTION_HEADER + " is missing"));
+            return;
+        }
+        long group;
+        Long target;
+        try {
+            group = Long.parseUnsignedLong(request.path().pathParameters().get("group"));
+            target = request.query().first("to").map(Long::valueOf).orElse(null);
+        } catch (NumberFormatException bad) {
+            answer(
+                    response,
+                    ActionResult.refused("INVALID", "invalid number: " + bad.getMessage()));
+            return;
+        }
+        answer(
+                response,
+                group < 0 || (target != null && target <= 0)
+                        ? ActionResult.refused("INVALID", "there is no such group or node")
+                        : actions.transfer(group, target));
+    }
+
+    private static void answer(ServerResponse response, ActionResult reply) {
+        Status status =
+                switch (reply.outcome()) {
+                    case DONE -> Status.OK_200;
+                    case REFUSED ->
+                            reply.code().equals("INVALID")
+                                    ? Status.BAD_REQUEST_400
+                                    : Status.CONFLICT_409;
+                    case UNKNOWN -> Status.ACCEPTED_202;
+                };
+        send(response, status, ReportJson.write(reply));
+    }
+
+    /// Answers a liveness check: 503 only if the process must be restarted.
+    private static void live(Views views, ServerResponse response) {
+        ClusterInfo info = views.clusterInfo();
+        Status status = info.alive() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
+        String cause = info.alive() ? "" : info.detail();
+        send(response, status, ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
+    }
+
+    /// Answers a readiness check: 200 if the node should receive requests.
+    private static void ready(Views views, ServerResponse response) {
+        NodeReport report = views.report();
+        Status status = report.ready() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
+        send(
+                response,
+                status,
+                ReportJson.write(new Ready(report.ready(), report.lifecycle(), reason(report))));
+    }
+
+    private static void metrics(Views views, ServerResponse response) {
+        response.header(HeaderNames.CONTENT_TYPE, METRICS_TYPE).send(views.metrics());
+    }
+
+    private static String reason(NodeReport report) {
+        String cause = report.cause();
+        return cause == null ? "" : cause;
+    }
+
+    private static void send(ServerResponse response, Status status, String json) {
+        response.status(status).header(HeaderNames.CONTENT_TYPE, "application/json").send(json);
+    }
+
+    /// The document at `/health/live`.
+    private record Live(boolean live, String lifecycle, String cause) {}
+
+    /// The document at `/health/ready`.
+    private record Ready(boolean ready, String lifecycle, String cause) {}
+}

@@ -1,0 +1,171 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.metadata.ClusterSettings;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Principal;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/// Users of the admin interfaces of all nodes. They are settings of the cluster, so that a change
+/// has effect everywhere.
+///
+/// ```text
+/// admin.user.NAME = ROLE sha256:HASH_OF_TOKEN  or  ROLE certificate:SUBJECT  or nothing if removed
+/// ```
+public final class AdminUsers {
+    private static final String PREFIX = ClusterSettings.ADMIN_USER;
+
+    private static final String TOKEN = "sha256:";
+    private static final String CERTIFICATE = "certificate:";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final int SECRET_BYTES = 32;
+
+    private final Store store;
+
+    public AdminUsers(Store store) {
+        this.store = store;
+    }
+
+    /// The settings of the cluster.
+    public interface Store {
+        /// All settings by name.
+        SortedMap<String, String> all();
+
+        /// Changes a setting.
+        void set(String name, String value);
+
+        /// Waits until [#all] has every earlier change; false if that cannot be confirmed.
+        default boolean confirm() {
+            return true;
+        }
+    }
+
+    /// A user.
+    ///
+    /// @param credential `token`, or the subject of a client certificate
+    public record User(String name, AdminRole role, String credential) {}
+
+    /// A user with the credential as it is stored.
+    private record Stored(String name, AdminRole role, String credential) {
+        User shown() {
+            return new User(
+                    name,
+                    role,
+                    credential.startsWith(CERTIFICATE)
+                            ? credential.substring(CERTIFICATE.length())
+                            : "token");
+        }
+    }
+
+    /// See [Store#confirm].
+    boolean confirm() {
+        return store.confirm();
+    }
+
+    /// All users by name.
+    public List<User> all() {
+        return stored().stream().map(Stored::shown).toList();
+    }
+
+    private List<Stored> stored() {
+        List<Stored> users = new ArrayList<>();
+        store.all()
+                .tailMap(PREFIX)
+                .forEach((key, value) -> {
+                    String[] parts = value.split(" ", 2);
+                    AdminRole role = role(parts[0]);
+                    if (key.startsWith(PREFIX) && parts.length == 2 && role != null) {
+                        users.add(new Stored(key.substring(PREFIX.length()), role, parts[1]));
+                    }
+                });
+        return users;
+    }
+
+    private static @Nullable AdminRole role(String text) {
+        for (AdminRole role : AdminRole.values()) {
+            if (role.name().equalsIgnoreCase(text)) {
+                return role;
+            }
+        }
+        return null;
+    }
+
+    /// The user with this token, or null.
+    @Nullable User withToken(String token) {
+        String credential = TOKEN + hash(token);
+        return stored().stream()
+                .filter(user -> user.credential().equals(credential))
+                .map(Stored::shown)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The user with a verified client certificate for this subject, or null.
+    @Nullable User withCertificate(Principal subject) {
+        return stored().stream()
+                .filter(user -> user.credential().startsWith(CERTIFICATE))
+                .map(Stored::shown)
+                .filter(user -> new X500Principal(user.credential()).equals(subject))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Adds a user who has a token.
+    ///
+    /// @return the token, which is not stored
+    /// @throws IllegalArgumentException if the name is not allowed or taken
+    String add(String name, AdminRole role) {
+        byte[] random = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(random);
+        String token = HexFormat.of().formatHex(random);
+        add(name, role, TOKEN + hash(token));
+        return token;
+    }
+
+    /// Adds a user who has a client certificate.
+    ///
+    /// @param subject of the certificate, such as `CN=alice,O=Example`
+    /// @throws IllegalArgumentException if the name is not allowed or taken, or the subject invalid
+    void addWithCertificate(String name, AdminRole role, String subject) {
+        add(name, role, CERTIFICATE + new X500Principal(subject).getName());
+    }
+
+    private void add(String name, AdminRole role, String credential) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "A user's name has 1 to 64 letters, digits, dots, hyphens and underscores.");
+        }
+        if (!store.all().getOrDefault(PREFIX + name, "").isEmpty()) {
+            throw new IllegalArgumentException(
+                    "There is already a user " + name + ": remove it first.");
+        }
+        store.set(PREFIX + name, role.text() + " " + credential);
+    }
+
+    /// Removes a user.
+    ///
+    /// @throws IllegalArgumentException if there is none of this name
+    void remove(String name) {
+        if (store.all().getOrDefault(PREFIX + name, "").isEmpty()) {
+            throw new IllegalArgumentException("There is no user " + name + ".");
+        }
+        store.set(PREFIX + name, "");
+    }
+
+    private static String hash(String token) {
+        try {
+            byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

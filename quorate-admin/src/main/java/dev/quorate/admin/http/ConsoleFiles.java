@@ -1,0 +1,53 @@
+package dev.quorate.admin.http;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.http.HttpRules;
+import io.helidon.webserver.http.HttpService;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/// The console: a page for browsers that shows the node's documents. It loads nothing from other
+/// hosts, and its security policy makes the browser enforce that. Also the interface's OpenAPI
+/// document.
+final class ConsoleFiles implements HttpService {
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+                    + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    @Override
+    public void routing(HttpRules rules) {
+        rules.get("/", file("console/index.html", "text/html; charset=utf-8"))
+                .get("/console.css", file("console/console.css", "text/css; charset=utf-8"))
+                .get("/console.js", file("console/console.js", "text/javascript; charset=utf-8"))
+                .get("/openapi.json", file("openapi.json", "application/json"))
+                // browsers ask for it, and would log an error
+                .get(
+                        "/favicon.ico",
+                        (_, response) -> response.status(Status.NO_CONTENT_204).send());
+    }
+
+    private static Handler file(String resource, String type) {
+        byte[] content = read(resource);
+        return (_, response) ->
+                response.header(HeaderNames.CONTENT_TYPE, type)
+                        .header(HeaderNames.CACHE_CONTROL, "no-cache")
+                        .header(HeaderNames.create("Content-Security-Policy"), POLICY)
+                        .header(HeaderNames.create("X-Content-Type-Options"), "nosniff")
+                        .header(HeaderNames.create("Referrer-Policy"), "no-referrer")
+                        .send(content);
+    }
+
+    private static byte[] read(String resource) {
+        try (InputStream in = ConsoleFiles.class.getResourceAsStream(resource)) {
+            if (in == null) {
+                throw new IllegalStateException("the program's jar has no " + resource);
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.admin.http.DiagnosticsDocument.RunningProcess;
+import dev.quorate.admin.http.DiagnosticsDocument.Setting;
+import dev.quorate.admin.http.DiagnosticsDocument.StoredFile;
+import dev.quorate.node.config.ConfigRefused;
+import dev.quorate.node.config.QuorateConfig;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.lang.management.LockInfo;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Collects a [DiagnosticsDocument]: of this process's node, or of a stopped one from its files.
+public final class Diagnostics {
+    private static final int FILES_MAX = 5_000;
+    private static final int LOG_BYTES_MAX = 1 << 20;
+
+    /// Hashes, and whatever else could be a credential: tokens of nodes and users are 64 digits,
+    /// those for joining are longer.
+    private static final Pattern SECRET = Pattern.compile("([0-9A-Za-z_-]{8})[0-9A-Za-z_-]{32,}");
+
+    private Diagnostics() {}
+
+    /// The node of this process.
+    ///
+    /// @param build version of this program
+    public static DiagnosticsDocument running(long node, Path directory, String build) {
+        Runtime runtime = Runtime.getRuntime();
+        RunningProcess process =
+                new RunningProcess(
+                        build,
+                        Runtime.version() + ", " + System.getProperty("java.vendor"),
+                        "%s %s, %s"
+                                .formatted(
+                                        System.getProperty("os.name"),
+                                        System.getProperty("os.version"),
+                                        System.getProperty("os.arch")),
+                        runtime.availableProcessors(),
+                        runtime.maxMemory(),
+                        Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime())
+                                .toString());
+        return of(node, process, threads(), directory);
+    }
+
+    /// A node that does not run.
+    public static DiagnosticsDocument stopped(Path directory) {
+        return of(0, null, "", directory);
+    }
+
+    private static DiagnosticsDocument of(
+            long node, @Nullable RunningProcess process, String threads, Path directory) {
+        return new DiagnosticsDocument(
+                node,
+                process,
+                threads,
+                settings(directory),
+                files(directory),
+                directory.toFile().getUsableSpace(),
+                log(directory.resolve("node.log")));
+    }
+
+    /// The settings; none of them is a secret, since keys are in files.
+    private static List<Setting> settings(Path directory) {
+        if (!Files.exists(directory.resolve(QuorateConfig.FILE))) {
+            return List.of(); // the node runs inside another program, which configures it
+        }
+        try {
+            return QuorateConfig.load(directory).explained().stream()
+                    .map(one -> new Setting(one.setting().key(), one.value(), one.origin()))
+                    .toList();
+        } catch (ConfigRefused refused) {
+            return List.of(new Setting("error", String.valueOf(refused.getMessage()), ""));
+        }
+    }
+
+    private static List<StoredFile> files(Path directory) {
+        List<StoredFile> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).limit(FILES_MAX).toList()) {
+                if (Files.exists(file)) { // a running node deletes files
+                    found.add(
+                            new StoredFile(
+                                    directory.relativize(file).toString(),
+                                    file.toFile().length(),
+                                    Instant.ofEpochMilli(file.toFile().lastModified()).toString()));
+                }
+            }
+        } catch (IOException | UncheckedIOException changed) {
+            // a directory was deleted meanwhile; the list has the files that were found
+        }
+        found.sort(Comparator.comparing(StoredFile::path));
+        return found;
+    }
+
+    /// The end of a log, from the beginning of a line.
+    private static String log(Path file) {
+        try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+            long start = Math.max(0, log.length() - LOG_BYTES_MAX);
+            byte[] end = new byte[(int) (log.length() - start)];
+            log.seek(start);
+            log.readFully(end);
+            String text = new String(end, StandardCharsets.UTF_8);
+            return withoutSecrets(start == 0 ? text : text.substring(text.indexOf('\n') + 1));
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    /// Shortens everything that could be a credential to its first 8 characters.
+    static String withoutSecrets(String text) {
+        return SECRET.matcher(text).replaceAll("$1…");
+    }
+
+    private static String threads() {
+        StringBuilder text = new StringBuilder();
+        ThreadInfo[] threads = ManagementFactory.getThreadMXBean().dumpAllThreads(false, false);
+        Arrays.sort(threads, Comparator.comparing(ThreadInfo::getThreadName));
+        for (ThreadInfo thread : threads) {
+            LockInfo lock = thread.getLockInfo();
+            text.append('"').append(thread.getThreadName()).append("\" ");
+            text.append(thread.getThreadState());
+            text.append(lock == null ? "" : " on " + lock);
+            text.append(
+                    thread.getLockOwnerName() == null
+                            ? ""
+                            : " owned by \"" + thread.getLockOwnerName() + "\"");
+            text.append('\n');
+            for (StackTraceElement frame : thread.getStackTrace()) {
+                text.append("    at ").append(frame).append('\n');
+            }
+            text.append('\n');
+        }
+        return text.toString();
+    }
+}

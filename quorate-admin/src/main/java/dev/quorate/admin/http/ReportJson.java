@@ -1,0 +1,51 @@
+package dev.quorate.admin.http;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/// JSON of the admin interface and the command: `snake_case`, indented; unknown fields are ignored,
+/// so that versions can differ.
+public final class ReportJson {
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder()
+                    .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                    .enable(SerializationFeature.INDENT_OUTPUT)
+                    .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .build();
+
+    private ReportJson() {}
+
+    /// Writes a record as JSON.
+    public static String write(Object value) {
+        try {
+            return MAPPER.writeValueAsString(value);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(new IOException("cannot write as JSON: " + value, e));
+        }
+    }
+
+    /// Reads a record from JSON.
+    ///
+    /// @throws IOException if the text is not such a record; the message gives the reason
+    public static <T> T read(String json, Class<T> type) throws IOException {
+        try {
+            T value = MAPPER.readValue(json, type);
+            if (value == null) {
+                throw new IOException("the JSON document is null");
+            }
+            return value;
+        } catch (JacksonException e) {
+            throw new IOException(
+                    "invalid JSON for a " + type.getSimpleName() + ": " + e.getOriginalMessage(),
+                    e);
+        }
+    }
+}

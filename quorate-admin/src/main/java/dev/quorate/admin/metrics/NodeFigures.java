@@ -1,0 +1,32 @@
+package dev.quorate.admin.metrics;
+
+import dev.quorate.admin.backup.ArchiveProgress;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.NodeDurations;
+import dev.quorate.node.NodeStatus;
+import dev.quorate.node.coordination.ReplicaChecks;
+import dev.quorate.transport.LinkStats;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that the metrics of a node are read from, at one instant.
+///
+/// @param version version of the program
+/// @param ready whether the node should receive requests
+/// @param certificateEnd when the node's certificate expires; null on a node without links
+public record NodeFigures(
+        String version,
+        boolean ready,
+        NodeStatus status,
+        ClusterView view,
+        List<LinkStats> links,
+        NodeDurations durations,
+        DiskUsage disk,
+        ArchiveProgress archive,
+        List<ReplicaChecks.GroupReport> checks,
+        @Nullable Instant certificateEnd) {
+    public NodeFigures {
+        links = List.copyOf(links);
+    }
+}

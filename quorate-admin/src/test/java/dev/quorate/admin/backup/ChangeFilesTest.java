@@ -1,0 +1,134 @@
+package dev.quorate.admin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.backup.RowChange;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The files of archived changes.
+class ChangeFilesTest {
+    private static final Bytes KEY = Bytes.utf8("row");
+    private static final Bytes VALUE = Bytes.wrap(new byte[1 << 20]);
+    private static final int ROUNDS = 10;
+    private static final int CHANGES = 10;
+
+    @TempDir private Path directory;
+
+    @Test
+    void changesAreReadFromAPositionUpToTheFirstDamage() throws Exception {
+        ChangePosition start;
+        ChangePosition middle = null;
+        ChangePosition end;
+        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+            start = out.position();
+            for (int round = 1; round <= ROUNDS; round++) {
+                List<RowChange> changes = new ArrayList<>();
+                for (int i = 1; i <= CHANGES; i++) {
+                    Bytes row = Bytes.utf8("row" + i);
+                    changes.add(new RowChange(10 * round + i, row, i == 1 ? null : VALUE));
+                }
+                out.write(changes, 10L * round + CHANGES);
+                middle = round == 5 ? out.position() : middle;
+            }
+            end = out.position();
+        }
+        assertThat(end.file()).as("a second file was begun").isEqualTo(1);
+        assertThat(ChangePosition.of(middle.toString())).isEqualTo(middle);
+
+        assertThat(read(start)).isEqualTo(ROUNDS * CHANGES);
+        assertThat(read(middle)).isEqualTo((ROUNDS - 5) * CHANGES);
+        assertThat(read(end)).isZero();
+        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(110);
+        assertThat(ChangeReader.until(directory, start, 45)).isEqualTo(50);
+
+        Path file = middle.path(directory);
+        byte[] content = Files.readAllBytes(file);
+        content[Math.toIntExact(middle.offset()) - 5] ^= 1;
+        Files.write(file, content);
+        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE))
+                .as("round 5 is damaged")
+                .isEqualTo(50);
+        assertThat(ChangeReader.until(directory, middle, Long.MAX_VALUE)).isEqualTo(110);
+        Files.delete(end.path(directory));
+        assertThat(ChangeReader.until(directory, middle, Long.MAX_VALUE)).isLessThan(110);
+    }
+
+    @Test
+    void aFileThatWasCutIsNoticedAlsoBetweenTwoFrames() throws Exception {
+        List<ChangePosition> positions = new ArrayList<>();
+        long until = 0;
+        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+            while (out.position().file() == 0) {
+                positions.add(out.position());
+                until++;
+                out.write(Collections.nCopies(CHANGES, new RowChange(until, KEY, VALUE)), until);
+            }
+        }
+        ChangePosition start = positions.getFirst();
+        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(until);
+
+        ChangePosition cut = positions.get(positions.size() - 2);
+        try (FileChannel file = FileChannel.open(cut.path(directory), StandardOpenOption.WRITE)) {
+            file.truncate(cut.offset());
+        }
+        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(until - 2);
+    }
+
+    @Test
+    void everyFlippedBitIsDamageButNoInterruptedWriteIs() throws Exception {
+        ChangePosition start;
+        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+            out.write(List.of(), 1);
+            start = out.position();
+            out.write(List.of(new RowChange(2, KEY, KEY)), 2);
+            out.write(List.of(new RowChange(3, KEY, null)), 3);
+        }
+        Path file = start.path(directory);
+        byte[] whole = Files.readAllBytes(file);
+        for (int at = (int) start.offset(); at < whole.length; at++) {
+            Files.write(file, Arrays.copyOf(whole, at));
+            assertThat(damage(start)).as("cut at %d", at).isNull();
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] changed = whole.clone();
+                changed[at] ^= (byte) (1 << bit);
+                Files.write(file, changed);
+                assertThat(damage(start))
+                        .as("byte %d, bit %d", at, bit)
+                        .startsWith(file + " is damaged");
+            }
+        }
+        Files.write(file, Arrays.copyOf(whole, 4096));
+        assertThat(damage(start)).as("unwritten blocks").isNull();
+        Files.write(file, whole);
+        Files.write(start.nextFile().nextFile().path(directory), whole);
+        assertThat(damage(start)).isEqualTo(start.nextFile().path(directory) + " is missing");
+    }
+
+    private String damage(ChangePosition from) throws IOException {
+        try (ChangeReader in = new ChangeReader(directory, from)) {
+            in.skipTo(Long.MAX_VALUE);
+            return in.damage();
+        }
+    }
+
+    private int read(ChangePosition from) throws IOException {
+        int count = 0;
+        try (ChangeReader in = new ChangeReader(directory, from)) {
+            for (var frame = in.next(); frame != null; frame = in.next()) {
+                count += frame.changes().size();
+            }
+        }
+        return count;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorate.backup;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.VShardId;
+
+/// Queries with which a backup reads all keys of a group as they are at one moment, and an archive
+/// what is written afterwards.
+public sealed interface ExportRequest {
+    /// First byte of these queries; that of other queries is their version.
+    byte FORMAT = -2;
+
+    /// First byte of the store's rows that hold a key.
+    byte KEY_ROW = 1;
+
+    /// Number of the export, chosen by the caller.
+    long number();
+
+    /// Keeps the present state until the export ends. The answer is an [Opened].
+    record Open(long number) implements ExportRequest {}
+
+    /// Reads rows of a vShard. The answer is a [Page].
+    ///
+    /// @param from where the last page ended; empty at first
+    /// @param bytesMax approximate size of the page
+    record Read(long number, VShardId vshard, Bytes from, int bytesMax) implements ExportRequest {}
+
+    /// Ends the export.
+    record End(long number) implements ExportRequest {}
+
+    /// Records what is written from now on, for [ReadChanges]; ends the group's previous recording.
+    /// The answer is a [Changes] without rows.
+    ///
+    /// @param bytesMax memory of all recordings of a node, at most an eighth of its heap; the one
+    ///   that needs more ends
+    record RecordChanges(long number, long bytesMax) implements ExportRequest {}
+
+    /// Reads rows that were written. The answer is a [Changes].
+    ///
+    /// @param from number of the first row, from 0 on; earlier ones are dropped
+    /// @param bytesMax approximate size of the answer
+    record ReadChanges(long number, long from, int bytesMax) implements ExportRequest {}
+
+    /// The state that is being exported.
+    ///
+    /// @param stampMicros log time of its last command
+    record Opened(long keys, long stampMicros) {
+        /// Encodes the answer.
+        public Bytes encode() {
+            return new BytesWriter().i64(keys).i64(stampMicros).finish();
+        }
+
+        /// Decodes an answer.
+        public static Opened decode(Bytes answer) {
+            BytesReader in = new BytesReader(answer);
+            return new Opened(in.i64(), in.i64());
+        }
+    }
+
+    /// Rows, in the form in which vShards move between groups.
+    ///
+    /// @param next where the next page begins; empty after the last one
+    /// @param isKnown false if the export has ended, for example because another node leads now
+    record Page(boolean isKnown, Bytes next, Bytes rows) {
+        public static final Page UNKNOWN = new Page(false, Bytes.EMPTY, Bytes.EMPTY);
+
+        /// Number of keys among the rows.
+        public int keys() {
+            int keys = 0;
+            BytesReader in = new BytesReader(rows);
+            while (in.hasMore()) {
+                keys += in.bytes().at(0) == KEY_ROW ? 1 : 0;
+                in.u8();
+                in.bytes();
+            }
+            return keys;
+        }
+
+        /// Encodes the answer.
+        public Bytes encode() {
+            return new BytesWriter().u8(isKnown ? 1 : 0).bytes(next).bytes(rows).finish();
+        }
+
+        /// Decodes an answer.
+        public static Page decode(Bytes answer) {
+            BytesReader in = new BytesReader(answer);
+            return new Page(in.u8() == 1, in.bytes(), in.bytes());
+        }
+    }
+
+    /// Rows that were written: see [RowChange#list].
+    ///
+    /// @param isKnown false if the recording was lost, because the node has restarted or another
+    ///   one answers
+    /// @param hasReceived whether the group owns or owned a vShard that has moved
+    /// @param missedMicros log time of the first entry that was not recorded, because there was no
+    ///   memory left; [Long#MAX_VALUE] if there is none
+    /// @param next number of the row after the last one here
+    /// @param end number of the next row that will be written
+    record Changes(
+            boolean isKnown,
+            boolean hasReceived,
+            long missedMicros,
+            long next,
+            long end,
+            Bytes rows) {
+        public static final Changes UNKNOWN = new Changes(false, false, 0, 0, 0, Bytes.EMPTY);
+
+        /// Encodes the answer.
+        public Bytes encode() {
+            BytesWriter out = new BytesWriter().u8(isKnown ? 1 : 0).u8(hasReceived ? 1 : 0);
+            return out.i64(missedMicros).i64(next).i64(end).bytes(rows).finish();
+        }
+
+        /// Decodes an answer.
+        public static Changes decode(Bytes answer) {
+            BytesReader in = new BytesReader(answer);
+            return new Changes(
+                    in.below(2) == 1, in.below(2) == 1, in.i64(), in.i64(), in.i64(), in.bytes());
+        }
+    }
+
+    /// Encodes the query.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter().u8(FORMAT);
+        return switch (this) {
+            case Open(long number) -> out.u8(1).i64(number).finish();
+            case Read(long number, VShardId vshard, Bytes from, int bytesMax) ->
+                    out.u8(2).i64(number).i32(vshard.value()).bytes(from).i32(bytesMax).finish();
+            case End(long number) -> out.u8(3).i64(number).finish();
+            case RecordChanges(long number, long bytesMax) ->
+                    out.u8(4).i64(number).i64(bytesMax).finish();
+            case ReadChanges(long number, long from, int bytesMax) ->
+                    out.u8(5).i64(number).i64(from).i32(bytesMax).finish();
+        };
+    }
+
+    /// Whether a query is one of these.
+    static boolean isOne(Bytes query) {
+        return !query.isEmpty() && query.at(0) == FORMAT;
+    }
+
+    /// Decodes what [#encode()] wrote.
+    ///
+    /// @throws dev.quorate.types.MalformedBytes if it is something else
+    static ExportRequest decode(Bytes query) {
+        BytesReader in = new BytesReader(query);
+        in.u8();
+        return switch (in.below(6)) {
+            case 1 -> new Open(in.i64());
+            case 2 -> new Read(in.i64(), new VShardId(in.i32()), in.bytes(), in.i32());
+            case 4 -> new RecordChanges(in.i64(), in.i64());
+            case 5 -> new ReadChanges(in.i64(), in.i64(), in.i32());
+            default -> new End(in.i64());
+        };
+    }
+}

@@ -1,0 +1,202 @@
+package dev.quorate.node.backup;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Reads the keys of all groups as they are at one moment: from this node's own replicas, and from
+/// other nodes for the groups that it does not have. Methods block. Thread-safe.
+public final class ClusterExport {
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
+    private static final Duration REQUEST = Duration.ofSeconds(10);
+
+    private final WholeState state;
+    private final Function<GroupId, ReplicatedGroup> groups;
+    private final Scheduler scheduler;
+
+    /// Creates an export through one node.
+    public ClusterExport(
+            WholeState state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
+        this.state = state;
+        this.groups = groups;
+        this.scheduler = scheduler;
+    }
+
+    /// Creates an export through a running node.
+    public ClusterExport(Quorate node) {
+        this(node.wholeState(), node::group, node.scheduler());
+    }
+
+    /// The state of all groups at one moment, which they keep until it is closed.
+    public final class Cut implements AutoCloseable {
+        private final long number = scheduler.randomId();
+        private final AtomicLong keysRead = new AtomicLong();
+        private List<GroupId> owners = List.of();
+        private List<ExportRequest.Opened> opened = List.of();
+
+        private Cut() {}
+
+        private Cut open(List<GroupId> groupOfVShard) {
+            owners = List.copyOf(groupOfVShard);
+            Map<GroupId, ExportRequest> requests = new TreeMap<>();
+            owners.forEach(group -> requests.put(group, new ExportRequest.Open(number)));
+            opened = List.copyOf(ask(requests, ExportRequest.Opened::decode).values());
+            return this;
+        }
+
+        /// Identifies the cut.
+        public long number() {
+            return number;
+        }
+
+        /// Number of stored keys, which includes copies of vShards that are moving.
+        public long keysStored() {
+            return opened.stream().mapToLong(ExportRequest.Opened::keys).sum();
+        }
+
+        /// Number of keys in the pieces that were read so far.
+        public long keysRead() {
+            return keysRead.get();
+        }
+
+        /// Log time of the last command.
+        public long stampMicros() {
+            return opened.stream().mapToLong(ExportRequest.Opened::stampMicros).max().orElse(0);
+        }
+
+        /// The rows of a vShard, in pieces of about this size. Reading throws [WholeState.Failed]
+        /// if its group no longer has the state.
+        public Iterator<Bytes> pieces(VShardId vshard, int pieceBytes) {
+            GroupId group = owners.get(vshard.value());
+            return new Iterator<>() {
+                private Bytes from = Bytes.EMPTY;
+                private boolean hasNext = true;
+
+                @Override
+                public boolean hasNext() {
+                    return hasNext;
+                }
+
+                @Override
+                public Bytes next() {
+                    ExportRequest.Page page =
+                            read(group, new ExportRequest.Read(number, vshard, from, pieceBytes));
+                    from = page.next();
+                    hasNext = !from.isEmpty();
+                    keysRead.addAndGet(page.keys());
+                    return page.rows();
+                }
+            };
+        }
+
+        @Override
+        public void close() {
+            end(number, owners);
+        }
+    }
+
+    /// Makes all groups keep their present state. Writes wait for a moment.
+    ///
+    /// @throws WholeState.Failed if that is not possible now
+    public Cut cut() {
+        Cut cut = new Cut();
+        try {
+            return state.atOneMoment(PAUSE_MAX, cut::open);
+        } catch (WholeState.Failed failed) {
+            cut.close();
+            throw failed;
+        }
+    }
+
+    /// Checks that the groups have no keys, before a restore.
+    ///
+    /// @throws WholeState.Failed if they have, or do not reply
+    public void requireEmpty(List<GroupId> owners) {
+        try (Cut cut = new Cut()) {
+            long keys = cut.open(owners).keysStored();
+            if (keys > 0) {
+                throw new WholeState.Failed(
+                        "this cluster has "
+                                + keys
+                                + " keys: a backup can only be restored into a new cluster");
+            }
+        }
+    }
+
+    /// Begins to record changes, or reads them.
+    ///
+    /// @param requests one for each group
+    public Map<GroupId, ExportRequest.Changes> changes(Map<GroupId, ExportRequest> requests) {
+        return ask(requests, ExportRequest.Changes::decode);
+    }
+
+    /// Releases what these groups keep under a number: a state or recorded changes.
+    public void end(long number, List<GroupId> keepers) {
+        keepers.stream()
+                .distinct()
+                .map(group -> send(group, new ExportRequest.End(number), ReadLevel.LOCAL))
+                .toList()
+                .forEach(scheduler::join);
+    }
+
+    private ExportRequest.Page read(GroupId group, ExportRequest.Read request) {
+        ExportRequest.Page page =
+                decoded(group, send(group, request, ReadLevel.LOCAL), ExportRequest.Page::decode);
+        if (!page.isKnown()) {
+            throw new WholeState.Failed(
+                    group
+                            + " does not have the state of that moment any more, since a node has"
+                            + " restarted or another one leads it: take the backup again");
+        }
+        return page;
+    }
+
+    private <T> Map<GroupId, T> ask(
+            Map<GroupId, ExportRequest> requests, Function<Bytes, T> decoder) {
+        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
+        requests.forEach(
+                (group, request) -> sent.put(group, send(group, request, ReadLevel.LINEARIZABLE)));
+        Map<GroupId, T> replies = new TreeMap<>();
+        sent.forEach((group, reply) -> replies.put(group, decoded(group, reply, decoder)));
+        return replies;
+    }
+
+    private CompletableFuture<Outcome> send(GroupId group, ExportRequest request, ReadLevel level) {
+        return groups.apply(group).ask(request.encode(), level, REQUEST, Reach.HERE);
+    }
+
+    private <T> T decoded(
+            GroupId group, CompletableFuture<Outcome> reply, Function<Bytes, T> decoder) {
+        Bytes result =
+                switch (scheduler.join(reply)) {
+                    case Outcome.Applied applied -> applied.result();
+                    case Outcome.Rejected refused ->
+                            throw new WholeState.Failed(
+                                    group + " did not answer: " + refused.sentence());
+                    case Outcome.Unknown(String sentence) ->
+                            throw new WholeState.Failed(group + " did not answer: " + sentence);
+                };
+        try {
+            return decoder.apply(result);
+        } catch (IllegalArgumentException _) {
+            throw new WholeState.Failed(
+                    group + " cannot be backed up: a node runs an older build, or another program");
+        }
+    }
+}

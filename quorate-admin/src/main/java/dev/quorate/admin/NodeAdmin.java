@@ -21,11 +21,12 @@ import dev.quorate.admin.http.SlowLogDocument;
 import dev.quorate.admin.http.UpgradeService;
 import dev.quorate.admin.http.UsersService;
 import dev.quorate.admin.http.VShardsDocument;
-import dev.quorate.admin.metrics.DiskUsage;
+import dev.quorate.admin.metrics.BoundMeters;
 import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
+import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -43,8 +44,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeAdmin implements AutoCloseable {
     private final AdminServer server;
     private final BackupJobs backups;
+    private final BoundMeters meters;
 
-    private NodeAdmin(AdminServer server, BackupJobs backups) {
+    private NodeAdmin(AdminServer server, BackupJobs backups, BoundMeters meters) {
+        this.meters = meters;
         this.server = server;
         this.backups = backups;
     }
@@ -91,7 +94,8 @@ public final class NodeAdmin implements AutoCloseable {
         AdminServer server =
                 AdminServer.start(address, secure, routes, new AdminAccess(token, users));
         views.url = server.url();
-        return new NodeAdmin(server, backups);
+        views.update(); // starts the timers
+        return new NodeAdmin(server, backups, views.meters);
     }
 
     /// The address, such as `http://127.0.0.1:8081`.
@@ -103,6 +107,7 @@ public final class NodeAdmin implements AutoCloseable {
     public void close() {
         server.close();
         backups.close();
+        meters.close();
     }
 
     /// The cluster's settings as the store of users.
@@ -128,37 +133,32 @@ public final class NodeAdmin implements AutoCloseable {
 
     /// The node's current state.
     private static final class NodeViews implements AdminRoutes.Views {
-        private static final Duration DISK_AGE_MAX = Duration.ofSeconds(5);
 
         private final Quorate node;
         private final Path directory;
         private final BackupJobs backups;
         private final ClientListener clients;
         private volatile String url = "";
-        private @Nullable DiskUsage disk;
-        private long diskNanos;
+        private final RecentDiskUsage disk;
+        private final BoundMeters meters;
 
         NodeViews(Quorate node, Path directory, BackupJobs backups, ClientListener clients) {
             this.node = node;
             this.directory = directory;
             this.backups = backups;
             this.clients = clients;
+            disk = new RecentDiskUsage(directory);
+            meters =
+                    new BoundMeters(
+                            node,
+                            Metrics.all(clients.metrics()),
+                            MetricsText.newRegistry(),
+                            Tags.empty());
         }
 
         @Override
         public NodeReport report() {
             return Reports.of(node, clients, url);
-        }
-
-        /// Reads the sizes of all files, so it must not run for each of many requests.
-        private synchronized DiskUsage disk() {
-            DiskUsage measured = disk;
-            if (measured == null || System.nanoTime() - diskNanos > DISK_AGE_MAX.toNanos()) {
-                measured = DiskUsage.of(directory);
-                disk = measured;
-                diskNanos = System.nanoTime();
-            }
-            return measured;
         }
 
         @Override
@@ -184,9 +184,12 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public String metrics() {
-            return MetricsText.of(
-                    Metrics.all(clients.metrics()),
-                    Reports.figures(node, clients, disk(), backups.progress().archive()));
+            update();
+            return MetricsText.of(meters);
+        }
+
+        synchronized void update() {
+            meters.update(Reports.figures(node, clients, disk.get(), backups.progress().archive()));
         }
     }
 }

@@ -89,7 +89,6 @@ final class Reports {
                 status,
                 view,
                 quorate.links(),
-                quorate.durations(),
                 disk,
                 archive,
                 quorate.checks().overview().groups(),

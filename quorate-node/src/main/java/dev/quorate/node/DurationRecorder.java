@@ -3,8 +3,11 @@ package dev.quorate.node;
 import dev.quorate.node.NodeDurations.Histogram;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongConsumer;
+import org.slf4j.LoggerFactory;
 
 /// Counts durations in the buckets of [NodeDurations]. One thread records, without locks or atomic
 /// additions; any thread reads.
@@ -15,6 +18,14 @@ final class DurationRecorder {
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);
     private final AtomicLong sumNanos = new AtomicLong();
 
+    private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
+
+    /// @return removes the listener
+    Runnable listen(LongConsumer listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
     void record(long nanos) {
         int bucket = 0;
         while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
@@ -22,6 +33,16 @@ final class DurationRecorder {
         }
         counts.setRelease(bucket, counts.getPlain(bucket) + 1);
         sumNanos.setRelease(sumNanos.getPlain() + nanos);
+        for (LongConsumer listener : listeners) {
+            try {
+                listener.accept(nanos);
+            } catch (RuntimeException failure) {
+                // an application's metrics must not end the reactor or the journal
+                listeners.remove(listener);
+                LoggerFactory.getLogger(DurationRecorder.class)
+                        .warn("Removed a listener for durations: it has failed", failure);
+            }
+        }
     }
 
     Histogram histogram() {

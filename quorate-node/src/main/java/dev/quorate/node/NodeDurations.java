@@ -27,6 +27,13 @@ public record NodeDurations(Histogram writes, Histogram reads, Histogram forces)
                     2_500_000_000L,
                     10_000_000_000L);
 
+    /// What is timed.
+    public enum Operation {
+        WRITE,
+        READ,
+        FSYNC
+    }
+
     /// Durations, counted in buckets.
     ///
     /// @param counts one for each of [#BOUNDS_NANOS], and one for longer durations

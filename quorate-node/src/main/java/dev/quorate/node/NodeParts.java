@@ -481,8 +481,12 @@ final class NodeParts {
         return reactor.load();
     }
 
-    NodeDurations durations() {
-        return reactor.durations(journalForces);
+    DurationRecorder durations(NodeDurations.Operation operation) {
+        return switch (operation) {
+            case WRITE -> reactor.durations().writes();
+            case READ -> reactor.durations().reads();
+            case FSYNC -> journalForces;
+        };
     }
 
     private Counts counts() {

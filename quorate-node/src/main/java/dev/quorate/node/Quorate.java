@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A running node. It shards and replicates a [dev.quorate.api.StateMachine] and makes it durable.
@@ -290,7 +291,18 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// How long requests and forced writes took since the start.
     public NodeDurations durations() {
-        return parts.durations();
+        return new NodeDurations(
+                parts.durations(NodeDurations.Operation.WRITE).histogram(),
+                parts.durations(NodeDurations.Operation.READ).histogram(),
+                parts.durations(NodeDurations.Operation.FSYNC).histogram());
+    }
+
+    /// Passes each later duration to a listener, in nanoseconds. The listener runs on the node's
+    /// own threads and must not block.
+    ///
+    /// @return removes the listener
+    public Runnable onDuration(NodeDurations.Operation operation, LongConsumer listener) {
+        return parts.durations(operation).listen(listener);
     }
 
     /// Statistics of the links to the other nodes, by node.

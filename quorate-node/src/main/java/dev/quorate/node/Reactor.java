@@ -145,8 +145,8 @@ final class Reactor implements RequestQueue {
     }
 
     /// How long requests took. Any thread.
-    NodeDurations durations(DurationRecorder forces) {
-        return counters.durations(forces);
+    ReactorCounters durations() {
+        return counters;
     }
 
     /// Why the reactor does not respond: a turn takes much longer than it should; empty while it

@@ -78,8 +78,12 @@ final class ReactorCounters {
     }
 
     /// How long requests took. Any thread.
-    NodeDurations durations(DurationRecorder forces) {
-        return new NodeDurations(writes.histogram(), reads.histogram(), forces.histogram());
+    DurationRecorder writes() {
+        return writes;
+    }
+
+    DurationRecorder reads() {
+        return reads;
     }
 
     Snapshot published() {

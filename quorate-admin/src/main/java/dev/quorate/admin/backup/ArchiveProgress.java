@@ -9,7 +9,7 @@ package dev.quorate.admin.backup;
 /// @param problem why the archive does not proceed; empty if it does
 public record ArchiveProgress(
         String directory, String until, double lagSeconds, long bytes, String problem) {
-    static final ArchiveProgress NONE = new ArchiveProgress("", "", 0, 0, "");
+    public static final ArchiveProgress NONE = new ArchiveProgress("", "", 0, 0, "");
 
     /// Whether the node writes an archive.
     public boolean isOn() {

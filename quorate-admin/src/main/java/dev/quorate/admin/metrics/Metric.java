@@ -1,8 +1,6 @@
 package dev.quorate.admin.metrics;
 
 import dev.quorate.node.NodeDurations;
-import dev.quorate.node.NodeDurations.Histogram;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -19,7 +17,6 @@ public record Metric(
         List<String> labels,
         String help,
         Function<NodeFigures, List<Sample>> reader) {
-    private static final double NANOS_PER_SECOND = 1e9;
 
     /// Kind of metric in the sense of Prometheus.
     public enum Kind {
@@ -38,22 +35,27 @@ public record Metric(
         }
     }
 
-    /// One value.
-    ///
-    /// @param suffix appended to the metric's name; only histograms and summaries have one
-    /// @param labels values of the metric's labels; a bucket has its upper bound as one more
-    public record Sample(String suffix, List<String> labels, double value) {
-        public Sample {
-            labels = List.copyOf(labels);
+    /// One time series, as it is now.
+    public sealed interface Sample {
+        /// Values of the metric's labels.
+        List<String> labels();
+
+        /// Of a counter or gauge.
+        record Value(List<String> labels, double value) implements Sample {}
+
+        /// Of a summary.
+        record Total(List<String> labels, long count, double seconds) implements Sample {}
+
+        /// Of a histogram, which receives each duration from the node.
+        record Timed(List<String> labels, NodeDurations.Operation operation) implements Sample {}
+
+        /// A value with these labels.
+        static Sample of(double value, String... labels) {
+            return new Value(List.of(labels), value);
         }
 
         /// A value with these labels.
-        public static Sample of(double value, String... labels) {
-            return new Sample("", List.of(labels), value);
-        }
-
-        /// A value with these labels.
-        public static Sample of(long value, String... labels) {
+        static Sample of(long value, String... labels) {
             return of((double) value, labels);
         }
     }
@@ -76,26 +78,14 @@ public record Metric(
                 name, kind, List.of(), help, from -> List.of(Sample.of(value.applyAsDouble(from))));
     }
 
-    /// The samples of one histogram.
-    ///
-    /// @param labels values of the metric's labels
-    static List<Sample> samples(Histogram histogram, String... labels) {
-        List<Sample> samples = new ArrayList<>();
-        long total = 0;
-        for (int i = 0; i < histogram.counts().size(); i++) {
-            total += histogram.counts().get(i);
-            String bound =
-                    i < NodeDurations.BOUNDS_NANOS.size()
-                            ? MetricsText.number(
-                                    NodeDurations.BOUNDS_NANOS.get(i) / NANOS_PER_SECOND)
-                            : "+Inf";
-            List<String> values = new ArrayList<>(List.of(labels));
-            values.add(bound);
-            samples.add(new Sample("_bucket", values, total));
-        }
-        double sumSeconds = histogram.sumNanos() / NANOS_PER_SECOND;
-        samples.add(new Sample("_sum", List.of(labels), sumSeconds));
-        samples.add(new Sample("_count", List.of(labels), total));
-        return samples;
+    /// The name in Micrometer, from which its Prometheus registry derives [#name].
+    String meterName() {
+        String suffix =
+                switch (kind) {
+                    case COUNTER -> "_total$";
+                    case HISTOGRAM, SUMMARY -> "_seconds$";
+                    case GAUGE -> "$";
+                };
+        return name.replaceFirst(suffix, "").replace('_', '.');
     }
 }

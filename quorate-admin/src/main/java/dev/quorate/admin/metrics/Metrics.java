@@ -8,6 +8,7 @@ import dev.quorate.admin.metrics.Metric.Sample;
 import dev.quorate.check.Mismatch;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
+import dev.quorate.node.NodeDurations;
 import dev.quorate.transport.LinkStats;
 import java.time.Instant;
 import java.util.Arrays;
@@ -133,12 +134,14 @@ public final class Metrics {
                             "Duration of writes and reads that this node received, with their way"
                                     + " to the leader. A query that waits for a change counts with"
                                     + " its wait.",
-                            from ->
-                                    Stream.concat(
-                                            Metric.samples(from.durations().writes(), "write")
-                                                    .stream(),
-                                            Metric.samples(from.durations().reads(), "read")
-                                                    .stream())),
+                            _ ->
+                                    Stream.of(
+                                            new Sample.Timed(
+                                                    List.of("write"),
+                                                    NodeDurations.Operation.WRITE),
+                                            new Sample.Timed(
+                                                    List.of("read"),
+                                                    NodeDurations.Operation.READ))),
                     labelled(
                             "quorate_requests_total",
                             Kind.COUNTER,
@@ -164,7 +167,10 @@ public final class Metrics {
                             List.of(),
                             "Duration of the journal's forced writes (fdatasync). Each write waits"
                                     + " for one on a majority of the replicas.",
-                            from -> Metric.samples(from.durations().forces()).stream()),
+                            _ ->
+                                    Stream.of(
+                                            new Sample.Timed(
+                                                    List.of(), NodeDurations.Operation.FSYNC))),
                     labelled(
                             "quorate_disk_used_bytes",
                             Kind.GAUGE,

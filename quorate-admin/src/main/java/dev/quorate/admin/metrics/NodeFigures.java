@@ -2,7 +2,6 @@ package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.node.ClusterView;
-import dev.quorate.node.NodeDurations;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.transport.LinkStats;
@@ -21,7 +20,6 @@ public record NodeFigures(
         NodeStatus status,
         ClusterView view,
         List<LinkStats> links,
-        NodeDurations durations,
         DiskUsage disk,
         ArchiveProgress archive,
         List<ReplicaChecks.GroupReport> checks,

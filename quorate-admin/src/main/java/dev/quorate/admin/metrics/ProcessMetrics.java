@@ -98,8 +98,7 @@ final class ProcessMetrics {
         for (GarbageCollectorMXBean one : ManagementFactory.getGarbageCollectorMXBeans()) {
             List<String> labels = List.of(one.getName());
             double seconds = one.getCollectionTime() / MILLIS_PER_SECOND;
-            samples.add(new Sample("_count", labels, one.getCollectionCount()));
-            samples.add(new Sample("_sum", labels, seconds));
+            samples.add(new Sample.Total(labels, one.getCollectionCount(), seconds));
         }
         return samples;
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Writes all keys, as they are at one moment, to a new directory in DIRECTORY. What the"
+            "Writes all data, as it is at one moment, to a new directory in DIRECTORY. What the"
                     + " latest backup there has, too, is not stored again.",
             "Clients go on; their writes wait for a moment. The node that is asked writes the files"
                     + " on its own machine.",

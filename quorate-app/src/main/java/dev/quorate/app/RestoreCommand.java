@@ -17,12 +17,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `quorate restore`: loads a backup into a new cluster.
+/// `quorate restore`: loads a backup into a cluster without data.
 @Command(
         name = "restore",
         description = {
-            "Loads a backup into a new cluster, which may have another number of nodes and groups.",
-            "All checksums are verified first. The cluster must have no keys.",
+            "Loads a backup into a cluster without data, which may have another number of nodes and"
+                    + " groups.",
+            "All checksums are verified first. The cluster must be new, or emptied.",
         })
 final class RestoreCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();

@@ -232,7 +232,7 @@ class BackupIT {
                 assertThat(jedis.get("old")).isEqualTo("changed");
             }
             assertThat(run(Main.FAILED, "restore", backup.toString(), "--dir", home))
-                    .contains("only be restored into a new cluster");
+                    .contains("only be restored into a cluster without data");
         }
     }
 

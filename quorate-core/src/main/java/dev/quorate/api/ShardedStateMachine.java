@@ -3,6 +3,7 @@ package dev.quorate.api;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A state machine whose virtual shards can move to other groups. Its keys determine the vShard of
 /// each command, query and piece of state.
@@ -39,6 +40,21 @@ public interface ShardedStateMachine extends StateMachine {
     /// The command that removes some of a vShard's data: enough to make progress, and not so much
     /// that other commands wait long. Its result is empty if nothing is left.
     Bytes removing(VShardId vshard);
+
+    /// Opens a view of the present state for a backup. Must be cheap, like [#checkpoint]: the
+    /// writes of all groups wait meanwhile.
+    ///
+    /// @return null to have every vShard copied into memory with [#copy] at once, which suits up to
+    ///   64 MiB per group
+    default @Nullable StateExport openExport() {
+        return null;
+    }
+
+    /// Names the kinds of pieces that this machine writes and loads. A backup is restored only into
+    /// machines that name all of its kinds. Empty if the machine cannot be backed up.
+    default List<String> backupFormats() {
+        return isMovable() ? List.of("an application's state machine") : List.of();
+    }
 
     /// A copy in progress.
     interface Copy extends AutoCloseable {

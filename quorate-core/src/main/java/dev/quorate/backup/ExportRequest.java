@@ -11,6 +11,10 @@ public sealed interface ExportRequest {
     /// First byte of these queries; that of other queries is their version.
     byte FORMAT = -2;
 
+    /// The backup format of the store, whose machines answer these queries themselves. For other
+    /// machines they are wrapped in a [LaneQuery].
+    String STORE = "the key-value store";
+
     /// First byte of the store's rows that hold a key.
     byte KEY_ROW = 1;
 

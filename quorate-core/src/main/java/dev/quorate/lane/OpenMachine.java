@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
+import dev.quorate.backup.MachineExports;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeEffect.Open;
@@ -31,6 +32,7 @@ final class OpenMachine {
     private final StateStore states;
     private final ShardCopies copies = new ShardCopies();
     private final ReplicaDigests digests;
+    private final MachineExports exports;
     private LogPosition begins;
     private long beginsMicros;
     private LogPosition applied;
@@ -61,6 +63,7 @@ final class OpenMachine {
         sessions = new SessionedMachine(machine);
         digests = new ReplicaDigests(machine, inspections::opened);
         sessions.observe(digests);
+        exports = new MachineExports(machine, copies::close);
         flushed = machine.durableApplied();
         // the term of the last durable entry is known only if that is the log's beginning;
         // otherwise the entry itself brings it, when it is applied again
@@ -93,6 +96,10 @@ final class OpenMachine {
 
     StateMachine machine() {
         return machine;
+    }
+
+    MachineExports exports() {
+        return exports;
     }
 
     ReplicaDigests digests() {
@@ -202,6 +209,7 @@ final class OpenMachine {
     /// Closes the machine.
     void close() {
         copies.close();
+        exports.close();
         digests.reset();
         machine.close();
     }
@@ -216,6 +224,7 @@ final class OpenMachine {
     /// Replaces the state by a snapshot, durably (rule R4).
     void restore(SnapshotMeta meta, StateMachine.SnapshotReader in) {
         copies.close();
+        exports.close();
         digests.reset();
         sessions.restore(meta.index(), in);
         begins = meta.position();

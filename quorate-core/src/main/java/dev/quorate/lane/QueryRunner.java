@@ -4,6 +4,7 @@ import dev.quorate.api.GoneBack;
 import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.LaneQuery;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.types.Bytes;
@@ -144,11 +145,15 @@ final class QueryRunner {
                         wallMicros,
                         query.asOfMicros());
         try {
-            if (open.hasMoved(query)) {
+            boolean isForBackup = LaneQuery.isOne(query.query());
+            if (!isForBackup && open.hasMoved(query)) {
                 refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
                 return true;
             }
-            @Nullable Bytes answer = open.machine().query(query.query(), context);
+            @Nullable Bytes answer =
+                    isForBackup
+                            ? open.exports().answer(query.query(), context)
+                            : open.machine().query(query.query(), context);
             if (answer == null) {
                 refuse(query, Code.QUERY_FAILED, "its state machine returned null");
             } else {

@@ -444,6 +444,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (flushing.isEmpty()) {
             retryFull();
             queries.dropLate(now);
+            machines.values().forEach(this::endIdleExports);
             flushing = dirty();
             flushSteps = Math.max(1, flushing.size());
             prepared = 0;
@@ -465,6 +466,14 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         flush(flushing, OpenMachine::startFlush);
         flushing = List.of();
         return true;
+    }
+
+    private void endIdleExports(OpenMachine machine) {
+        try {
+            machine.exports().endIdle(wallMicros);
+        } catch (RuntimeException failure) {
+            log.warn("The export of an abandoned backup did not close cleanly", failure);
+        }
     }
 
     private List<GroupId> dirty() {

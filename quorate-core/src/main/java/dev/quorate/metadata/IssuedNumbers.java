@@ -1,6 +1,7 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.ClusterVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -14,9 +15,12 @@ public final class IssuedNumbers {
     public static final String SEQUENCE = "sequence";
 
     /// More than the lost entries can have issued, unless an application takes ranges of this size.
-    private static final long GAP = 1L << 40;
+    public static final long GAP = 1L << 40;
 
     private static final String FLOOR = "cluster.number-floor";
+
+    /// Like [#FLOOR], only for fencing tokens: restored data may contain those of another cluster.
+    private static final String TOKEN_FLOOR = "cluster.token-floor";
 
     private IssuedNumbers() {}
 
@@ -29,10 +33,29 @@ public final class IssuedNumbers {
 
     /// The fencing token of a value that the present entry creates.
     static long token(MetadataDraft draft) {
-        return draft.index
-                + (draft.version < ClusterVersion.V4
-                        ? 0
-                        : Math.min(floor(draft.settings), Long.MAX_VALUE / 2));
+        return draft.index + (draft.version < ClusterVersion.V4 ? 0 : tokenFloor(draft.settings));
+    }
+
+    private static long tokenFloor(Map<String, String> settings) {
+        return Math.min(floor(settings), Long.MAX_VALUE / 2)
+                + Math.min(number(settings.getOrDefault(TOKEN_FLOOR, "0")), Long.MAX_VALUE / 4);
+    }
+
+    /// No fencing token so far is higher.
+    public static long lastToken(MetadataView view) {
+        return view.index() + tokenFloor(view.settings());
+    }
+
+    /// The entries after which all sequences and fencing tokens continue above these numbers.
+    public static List<MetadataEntry> raising(MetadataView view, long sequences, long token) {
+        List<MetadataEntry> entries = new ArrayList<>();
+        if (sequences > floor(view.settings())) {
+            entries.add(new MetadataEntry.SetClusterSetting(FLOOR, Long.toString(sequences)));
+        }
+        if (token > lastToken(view)) {
+            entries.add(new MetadataEntry.SetClusterSetting(TOKEN_FLOOR, Long.toString(token)));
+        }
+        return entries;
     }
 
     /// The entries that skip all numbers that lost entries may have issued.
@@ -49,7 +72,8 @@ public final class IssuedNumbers {
                 new MetadataEntry.SurrogateAlloc(surrogates, Math.addExact(surrogates, GAP)));
     }
 
-    private static long floor(Map<String, String> settings) {
+    /// The number after which every sequence continues, also a new one.
+    public static long floor(Map<String, String> settings) {
         return number(settings.getOrDefault(FLOOR, "0"));
     }
 

@@ -42,6 +42,7 @@ final class MetadataDraft {
     private final List<UUID> damagedMigrations = new ArrayList<>();
     private long catalogEntriesApplied;
     private boolean catalogChanged;
+    private boolean isRestoring;
     private long surrogateHighWater;
     SortedMap<String, String> settings;
 
@@ -107,12 +108,18 @@ final class MetadataDraft {
 
     /// Applies a committed entry to the draft, and keeps it if it changes the catalog.
     MetadataOutcome apply(MetadataEntry entry) {
+        MetadataEntry restored = RestoreRules.loadedBy(entry);
+        isRestoring = restored != null;
         MetadataOutcome outcome = apply(entry, 0);
         if (!catalogChanged || outcome instanceof Rejected || version < CATALOG_VERSION) {
             return outcome;
         }
         CatalogHistory next =
-                catalog.with(new CommittedEntry(index, nowMicros, MetadataCodec.encode(entry)));
+                catalog.with(
+                        new CommittedEntry(
+                                index,
+                                nowMicros,
+                                MetadataCodec.encode(restored == null ? entry : restored)));
         if (next == null) {
             return CatalogHistory.full();
         }
@@ -195,7 +202,14 @@ final class MetadataDraft {
     }
 
     private MetadataOutcome checkpoint(CatalogEntry.Checkpoint checkpoint) {
-        CatalogHistory.Checked next = CatalogHistory.checked(catalog, checkpoint, index - 1);
+        // a restored checkpoint is new to every applier, also to one that is at the previous index
+        CatalogHistory.Checked next =
+                isRestoring
+                        ? CatalogHistory.checked(
+                                catalog,
+                                new CatalogEntry.Checkpoint(index, checkpoint.catalog()),
+                                index)
+                        : CatalogHistory.checked(catalog, checkpoint, index - 1);
         catalog = next.history();
         return next.refusal() == null ? APPLIED : next.refusal();
     }

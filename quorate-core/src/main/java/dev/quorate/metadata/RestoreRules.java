@@ -55,4 +55,14 @@ public final class RestoreRules {
                 ? null
                 : new Rejected(MetadataOutcome.Code.CONFLICT, restore.refusal());
     }
+
+    /// The change that an entry of a restore loads; null for other entries. Such an entry is a
+    /// batch that begins with a [RestoreStep] and ends with the change.
+    static @Nullable MetadataEntry loadedBy(MetadataEntry entry) {
+        return entry instanceof MetadataEntry.Batch batch
+                        && batch.entries().size() > 1
+                        && batch.entries().getFirst() instanceof RestoreStep
+                ? batch.entries().getLast()
+                : null;
+    }
 }

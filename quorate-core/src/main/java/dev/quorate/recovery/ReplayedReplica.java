@@ -3,6 +3,7 @@ package dev.quorate.recovery;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.backup.PieceLoads;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.SessionedMachine;
@@ -133,7 +134,8 @@ final class ReplayedReplica implements AutoCloseable {
             ShardedStateMachine.Piece piece;
             do {
                 piece = copy.next(PIECE_BYTES);
-                add.accept(piece.content(), List.of());
+                loads.addAll(PieceLoads.of(into, loads.size(), piece.content()));
+                counted.accept(piece.content().length());
             } while (!piece.isLast());
         }
         state.resultsOf(into.vshard()).forEach(result -> add.accept(Bytes.EMPTY, List.of(result)));

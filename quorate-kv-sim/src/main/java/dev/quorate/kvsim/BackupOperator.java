@@ -1,11 +1,12 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
-import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -22,6 +23,7 @@ final class BackupOperator {
             String name,
             List<List<Bytes>> pieces,
             long stampMicros,
+            BackupManifest manifest,
             List<ShardHistory.State> content) {}
 
     private final SimStore store;
@@ -140,6 +142,7 @@ final class BackupOperator {
                             Long.toHexString(cut.number()),
                             pieces,
                             cut.stampMicros(),
+                            cut.manifest(),
                             Objects.requireNonNull(store.oracle.cuts.get(cut.number())));
             verify(backup);
             backups.add(backup);
@@ -176,13 +179,15 @@ final class BackupOperator {
     }
 
     private void restore(StoreProcess process, Backup backup) {
-        StateRestore restore = process.node.restore();
-        long number = restore.begin(backup.name(), export(process)::requireEmpty);
+        ClusterImport restore =
+                ClusterImport.begin(
+                        process.node.restore(), export(process), backup.name(), backup.manifest());
+        long number = restore.number();
         store.oracle.restores.put(number, backup.content());
         for (VShardId vshard : CommandMix.VSHARDS) {
-            restore.load(number, vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
+            restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
         }
-        restore.end(backup.name(), number);
+        restore.end();
         for (VShardId vshard : CommandMix.VSHARDS) {
             if (store.oracle.restored.getOrDefault(vshard, 0L) < number) {
                 throw store.cluster.unsafe("a restore reports success without " + vshard);

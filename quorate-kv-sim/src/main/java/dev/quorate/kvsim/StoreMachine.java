@@ -175,6 +175,11 @@ final class StoreMachine implements StoredMachine, ShardedStateMachine {
     }
 
     @Override
+    public List<String> backupFormats() {
+        return List.of(ExportRequest.STORE);
+    }
+
+    @Override
     public Bytes removing(VShardId vshard) {
         return store.removing(vshard);
     }

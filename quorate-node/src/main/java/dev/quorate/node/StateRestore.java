@@ -1,6 +1,8 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.backup.MetadataRestore;
+import dev.quorate.backup.PieceLoads;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreRules;
@@ -34,6 +36,8 @@ public final class StateRestore {
     // A vShard is closed under attempt 1. Each higher attempt first removes all that it holds.
     private static final long LOADING = 2;
     private static final long CANCELLING = 3;
+
+    private static final int METADATA_ATTEMPTS = 20;
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
@@ -156,6 +160,37 @@ public final class StateRestore {
         };
     }
 
+    /// Loads the application's part of group 0, or what an interruption has left of it.
+    ///
+    /// @param number from [#begin]
+    /// @throws Failed if group 0 does not accept it
+    public void loadMetadata(String name, long number, MetadataRestore metadata) {
+        RestoreState restore = new RestoreState(name.replace(' ', '_'), number, Stage.LOADING);
+        for (int failures = 0; ; ) {
+            MetadataEntry next = metadata.next(state.confirmed(), restore);
+            if (next == null) {
+                return;
+            }
+            try {
+                commit(next);
+                failures = 0;
+            } catch (Failed failed) {
+                // fails with the cause if the restore was cancelled; otherwise another node was
+                // faster
+                enter(restore);
+                if (++failures == METADATA_ATTEMPTS) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /// Empties all vShards that have not begun to load, which otherwise happens before the first
+    /// piece of each.
+    public void emptyAll(long number) {
+        send(vshards, vshard -> new ShardChange.Receive(vshard, number, LOADING));
+    }
+
     /// Loads a vShard, unless it was loaded before the restore was interrupted.
     ///
     /// @param number from [#begin]
@@ -193,8 +228,10 @@ public final class StateRestore {
     private long send(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
         long count = before;
         for (Bytes piece : pieces) {
-            count++;
-            require(new ShardChange.Load(vshard, number, LOADING, count, piece, List.of()));
+            List<ShardChange> loads =
+                    PieceLoads.of(new ShardChange.Receive(vshard, number, LOADING), count, piece);
+            loads.forEach(this::require);
+            count += loads.size();
         }
         return count;
     }

@@ -143,8 +143,15 @@ public final class WholeState {
         return owners;
     }
 
+    /// This node's view of group 0, which may be old.
+    public MetadataView view() {
+        return zero.view();
+    }
+
     /// The current metadata.
-    MetadataView confirmed() {
+    ///
+    /// @throws Failed if group 0 does not reply
+    public MetadataView confirmed() {
         MetadataView view = zero.confirmed(REQUEST);
         if (view == null) {
             throw new Failed("the metadata (group 0) does not answer; try again");

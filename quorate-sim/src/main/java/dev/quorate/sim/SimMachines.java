@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StateScan;
@@ -218,6 +219,16 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public Bytes loading(Bytes piece, List<Remembered> results) {
             return sharded.loading(piece, results);
+        }
+
+        @Override
+        public @Nullable StateExport openExport() {
+            return sharded.openExport();
+        }
+
+        @Override
+        public List<String> backupFormats() {
+            return sharded.backupFormats();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.backup.BackupFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

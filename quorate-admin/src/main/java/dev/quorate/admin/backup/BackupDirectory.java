@@ -1,5 +1,7 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.VShardId;
@@ -47,7 +49,12 @@ public final class BackupDirectory {
     private static final String USERS = "users";
     private static final String DESCRIPTION_SUM = "description-checksum";
     private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}");
+    private static final String MANIFEST = "manifest";
     private static final String FORMAT = "2";
+
+    /// Earlier releases must refuse the rows of an application.
+    private static final String APPLICATION_FORMAT = "3";
+
     private static final String PREFIX = "vshard-";
 
     private final Path root;
@@ -201,10 +208,34 @@ public final class BackupDirectory {
     ///
     /// @param files receives the checksum of their file
     void writeUsers(SavedUsers users, Map<String, String> files) throws IOException {
-        Path file = root.resolve(USERS);
-        Files.write(createPrivate(file), users.encode().toByteArray());
+        writeListed(USERS, users.encode(), files);
+    }
+
+    /// Like [#writeUsers].
+    void writeManifest(BackupManifest manifest, Map<String, String> files) throws IOException {
+        writeListed(MANIFEST, manifest.encode(), files);
+    }
+
+    private void writeListed(String name, Bytes content, Map<String, String> files)
+            throws IOException {
+        Path file = root.resolve(name);
+        Files.write(createPrivate(file), content.toByteArray());
         force(file);
-        files.put(USERS, sumOf(file));
+        files.put(name, sumOf(file));
+    }
+
+    /// The manifest of a verified backup.
+    BackupManifest manifest(Content content) throws IOException {
+        return content.files().containsKey(MANIFEST)
+                ? BackupManifest.decode(Bytes.wrap(Files.readAllBytes(root.resolve(MANIFEST))))
+                : BackupManifest.OF_STORE;
+    }
+
+    /// What a verified backup holds, for messages. The keys of an application are not counted
+    /// exactly.
+    String summary(Content content) throws IOException {
+        BackupManifest manifest = manifest(content);
+        return manifest.isOfStore() ? content.keys() + " keys" : "the data of an application";
     }
 
     /// The users of a verified backup; null if an earlier release wrote it without them.
@@ -313,7 +344,8 @@ public final class BackupDirectory {
         Files.write(createPrivate(root.resolve(SUMS)), lines);
         force(root.resolve(SUMS));
         Properties properties = new Properties();
-        properties.setProperty("format", FORMAT);
+        properties.setProperty(
+                "format", manifest(content).isOfStore() ? FORMAT : APPLICATION_FORMAT);
         properties.setProperty("id", content.id());
         properties.setProperty("cluster", content.cluster());
         properties.setProperty("keys", Long.toString(content.keys()));
@@ -391,10 +423,14 @@ public final class BackupDirectory {
         } catch (CharacterCodingException | IllegalArgumentException notText) {
             throw new BackupFailed(description + " is damaged: use another backup", notText);
         }
-        if (!FORMAT.equals(properties.getProperty("format"))) {
+        if (!List.of(FORMAT, APPLICATION_FORMAT).contains(properties.getProperty("format", ""))) {
             throw new BackupFailed(
-                    "%s has format %s; this build reads format %s"
-                            .formatted(description, properties.getProperty("format"), FORMAT));
+                    "%s has format %s; this build reads formats %s and %s"
+                            .formatted(
+                                    description,
+                                    properties.getProperty("format"),
+                                    FORMAT,
+                                    APPLICATION_FORMAT));
         }
         String sum = properties.getProperty(DESCRIPTION_SUM);
         if (sum != null && !sum.equals(sumOf(properties))) {

@@ -2,6 +2,8 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ClusterExport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -101,7 +103,12 @@ public final class BackupJobs implements AutoCloseable {
         }
         try {
             BackupDirectory.requireTarget(target, node.view().cluster());
-        } catch (BackupFailed refused) {
+            if (!new ClusterExport(node).isStore()) {
+                throw new BackupFailed(
+                        "Only the key-value store archives its changes: take backups of this"
+                                + " application without --continuous.");
+            }
+        } catch (BackupFailed | WholeState.Failed refused) {
             throw new IllegalArgumentException(refused.getMessage(), refused);
         }
         start("backup", target, () -> archived(target));
@@ -220,7 +227,7 @@ public final class BackupJobs implements AutoCloseable {
                     : " Later changes, up to "
                             + moment
                             + ", are archived and were not restored:"
-                            + " `--at latest` restores them, into a new cluster.";
+                            + " `--at latest` restores them, into a cluster without keys.";
         } catch (BackupFailed | IOException damaged) {
             return " Later changes were archived and not restored: " + damaged.getMessage() + ".";
         }

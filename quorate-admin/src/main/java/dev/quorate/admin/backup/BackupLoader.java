@@ -1,8 +1,10 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +36,28 @@ final class BackupLoader {
         BackupDirectory.Content content = source.verified();
         counters.requireWanted();
         counters.keys(content.keys());
-        StateRestore restore = node.restore();
-        long number = restore.begin(content.id(), groups::requireEmpty);
-        String users = restoreUsers(source.users(content), number);
-        VShardWorkers.forAll(
-                VShardId.all(),
-                vshard -> {
-                    load(source, content, restore, number, vshard);
-                    counters.addVShards(1);
-                    return "";
-                });
-        restore.end(content.id(), number);
-        return "Backup %s is restored: %d keys. It is of cluster %s, as of %s.%s"
-                .formatted(content.id(), content.keys(), content.cluster(), content.time(), users);
+        BackupManifest manifest = source.manifest(content);
+        ClusterImport target = ClusterImport.begin(node.restore(), groups, content.id(), manifest);
+        String users = restoreUsers(source.users(content), target.number());
+        for (List<VShardId> round : manifest.rounds()) {
+            VShardWorkers.forAll(
+                    round,
+                    vshard -> {
+                        try (PieceReader in = source.open(content, vshard)) {
+                            target.load(vshard, () -> pieces(in), content.stampMicros());
+                        }
+                        counters.addVShards(1);
+                        return "";
+                    });
+        }
+        target.end();
+        return "Backup %s is restored: %s. It is of cluster %s, as of %s.%s"
+                .formatted(
+                        content.id(),
+                        source.summary(content),
+                        content.cluster(),
+                        content.time(),
+                        users + target.remarks());
     }
 
     /// Loads the state of a moment: the latest backup before it, and the changes up to it.
@@ -62,7 +74,10 @@ final class BackupLoader {
         SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
-        long number = restore.begin(name, groups::requireEmpty);
+        ClusterImport target =
+                ClusterImport.begin(
+                        restore, groups, name, source.manifest(content).skippingNumbers());
+        long number = target.number();
         String users = restoreUsers(saved, number);
         long[] pieces = new long[VShardId.COUNT];
         VShardWorkers.forAll(
@@ -90,9 +105,9 @@ final class BackupLoader {
                     counters.addVShards(1);
                     return "";
                 });
-        restore.end(name, number);
+        target.end();
         return "The state of %s is restored, from backup %s and the changes after it.%s"
-                .formatted(moment, content.id(), users);
+                .formatted(moment, content.id(), users + target.remarks());
     }
 
     /// Must run before the first vShard is activated: its keys can be read from then on.
@@ -100,18 +115,6 @@ final class BackupLoader {
         return users == null
                 ? " " + BackupReport.NO_USERS
                 : users.restoreInto(node.settings(), number);
-    }
-
-    private void load(
-            BackupDirectory source,
-            BackupDirectory.Content content,
-            StateRestore restore,
-            long number,
-            VShardId vshard)
-            throws IOException {
-        try (PieceReader in = source.open(content, vshard)) {
-            restore.load(number, vshard, () -> pieces(in), content.stampMicros());
-        }
     }
 
     private Iterator<Bytes> pieces(PieceReader in) {

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.backup.BackupFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -59,10 +60,10 @@ public record BackupReport(
             String warning = backup.users(content) == null ? " " + NO_USERS : "";
             intact.add(content);
             lines.add(
-                    "%s is complete: %d keys, as of %s. Cluster: %s.%s"
+                    "%s is complete: %s, as of %s. Cluster: %s.%s"
                             .formatted(
                                     backup.path(),
-                                    content.keys(),
+                                    backup.summary(content),
                                     content.time(),
                                     content.cluster(),
                                     warning));

@@ -94,22 +94,32 @@ final class BackupWriter {
                         return "";
                     });
             counters.keys(cut.keysRead());
+            target.writeManifest(cut.manifest(), files);
             String id = HexFormat.of().toHexDigits(cut.number());
             String cluster = node.view().cluster().toString();
-            target.complete(
+            BackupDirectory.Content content =
                     new BackupDirectory.Content(
                             id,
                             cluster,
                             cut.keysRead(),
                             cut.stampMicros(),
                             changes == null ? "" : changes.toString(),
-                            files));
+                            files);
+            target.complete(content);
+            String summary = target.summary(content);
             Path published = unfinished.publish();
             if (archive != null && changes != null) {
                 archive.backedUp(published, changes);
             }
-            return "Backup %s has %d keys, and %,d bytes that the one before did not have: %s."
-                    .formatted(id, cut.keysRead(), newBytes.get(), published);
+            return "Backup %s has %s, %s: %s."
+                    .formatted(
+                            id,
+                            summary,
+                            earlier.isEmpty()
+                                    ? "in %,d bytes".formatted(newBytes.get())
+                                    : "and %,d bytes that the one before did not have"
+                                            .formatted(newBytes.get()),
+                            published);
         }
     }
 

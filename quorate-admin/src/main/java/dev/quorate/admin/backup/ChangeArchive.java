@@ -2,6 +2,7 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;

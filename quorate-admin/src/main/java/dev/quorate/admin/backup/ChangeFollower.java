@@ -4,6 +4,7 @@ import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.GroupId;
 import java.security.SecureRandom;

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.backup.BackupFailed;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 

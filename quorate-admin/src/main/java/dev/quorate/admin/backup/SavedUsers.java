@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;

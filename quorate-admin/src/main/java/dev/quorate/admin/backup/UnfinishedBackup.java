@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.admin.files.FileTree;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.storage.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -88,8 +88,8 @@ public final class BackupsService implements HttpService {
     private Done cancelRestore() {
         jobs.cancelRestore();
         return new Done(
-                "The restore is cancelled. vShards that were loaded keep their keys: FLUSHALL"
-                        + " removes them.");
+                "The restore is cancelled. vShards that were loaded keep their keys; in the store,"
+                        + " FLUSHALL removes them.");
     }
 
     private Done stop(String body) throws IOException {

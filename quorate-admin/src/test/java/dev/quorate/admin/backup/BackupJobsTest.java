@@ -67,7 +67,8 @@ class BackupJobsTest {
         Files.writeString(properties, "\uFEFF" + description.replace("\n", "\r\n"));
         assertThat(files.verified().keys()).as("saved by an editor").isEqualTo(50);
         Files.writeString(properties, description.replace("format=2", "format=9"));
-        assertThatThrownBy(files::verified).hasMessageContaining("this build reads format 2");
+        assertThatThrownBy(files::verified)
+                .hasMessageContaining("this build reads formats 2 and 3");
         Files.writeString(properties, description.replace("micros=1", "micros=3"));
         assertThatThrownBy(files::verified)
                 .hasMessageContaining(properties + " is missing or damaged");

@@ -276,6 +276,11 @@ public final class KvStateMachine implements ShardedStateMachine {
     }
 
     @Override
+    public List<String> backupFormats() {
+        return List.of(ExportRequest.STORE);
+    }
+
+    @Override
     public Bytes removing(VShardId vshard) {
         return ShardRows.removing(vshard);
     }

@@ -2,25 +2,37 @@ package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.LaneQuery;
+import dev.quorate.backup.SavedMetadata;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// Reads the keys of all groups as they are at one moment: from this node's own replicas, and from
+/// Reads the data of all groups as they are at one moment: from this node's own replicas, and from
 /// other nodes for the groups that it does not have. Methods block. Thread-safe.
 public final class ClusterExport {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
@@ -29,6 +41,7 @@ public final class ClusterExport {
     private final WholeState state;
     private final Function<GroupId, ReplicatedGroup> groups;
     private final Scheduler scheduler;
+    private volatile @Nullable List<String> formats;
 
     /// Creates an export through one node.
     public ClusterExport(
@@ -43,14 +56,79 @@ public final class ClusterExport {
         this(node.wholeState(), node::group, node.scheduler());
     }
 
+    /// The [formats][dev.quorate.api.ShardedStateMachine#backupFormats] of the cluster's machines.
+    ///
+    /// @throws BackupFailed if they have none
+    /// @throws WholeState.Failed if no group replies
+    public List<String> formats() {
+        List<String> known = formats;
+        if (known == null) {
+            known = askFormats();
+            formats = known;
+        }
+        if (known.isEmpty()) {
+            throw new BackupFailed(
+                    "the state machines of this cluster support no backups: they must be services,"
+                            + " or a ShardedStateMachine that is movable");
+        }
+        return known;
+    }
+
+    WholeState state() {
+        return state;
+    }
+
+    private List<String> askFormats() {
+        MetadataView view =
+                state.view().version() < ClusterVersion.V4 ? state.confirmed() : state.view();
+        if (view.version() < ClusterVersion.V4) {
+            return List.of(ExportRequest.STORE);
+        }
+        for (GroupInfo group : view.routing().groups()) {
+            if (!group.id().equals(GroupId.METADATA)
+                    && scheduler.join(
+                                    groups.apply(group.id())
+                                            .ask(
+                                                    LaneQuery.FORMATS,
+                                                    ReadLevel.LOCAL,
+                                                    PAUSE_MAX,
+                                                    Reach.HERE))
+                            instanceof Outcome.Applied reply) {
+                return new BytesReader(reply.result()).list().stream().map(Bytes::toUtf8).toList();
+            }
+        }
+        throw new WholeState.Failed(
+                "no group replies, and all groups are needed: see `quorate health`, and try again");
+    }
+
+    /// Whether the cluster is the key-value store; fails like [#formats].
+    public boolean isStore() {
+        return formats().contains(ExportRequest.STORE);
+    }
+
     /// The state of all groups at one moment, which they keep until it is closed.
     public final class Cut implements AutoCloseable {
         private final long number = scheduler.randomId();
         private final AtomicLong keysRead = new AtomicLong();
         private List<GroupId> owners = List.of();
         private List<ExportRequest.Opened> opened = List.of();
+        private final Set<GroupId> undivided = new ConcurrentSkipListSet<>();
+        private MetadataView metadata = MetadataView.EMPTY;
 
         private Cut() {}
+
+        /// Group 0 is read during the pause, too: it has all that a saved write depends on, and
+        /// nothing that depends on a later write.
+        private Cut openWithMetadata(List<GroupId> groupOfVShard) {
+            metadata = state.confirmed();
+            return open(groupOfVShard);
+        }
+
+        /// Complete once all vShards were read.
+        public BackupManifest manifest() {
+            return new BackupManifest(
+                    formats(), owners, List.copyOf(undivided), SavedMetadata.of(metadata));
+        }
 
         private Cut open(List<GroupId> groupOfVShard) {
             owners = List.copyOf(groupOfVShard);
@@ -70,9 +148,10 @@ public final class ClusterExport {
             return opened.stream().mapToLong(ExportRequest.Opened::keys).sum();
         }
 
-        /// Number of keys in the pieces that were read so far.
+        /// Number of keys in the pieces that were read so far. The pieces of an application are
+        /// opaque, so there it is [#keysStored].
         public long keysRead() {
-            return keysRead.get();
+            return isStore() ? keysRead.get() : keysStored();
         }
 
         /// Log time of the last command.
@@ -84,8 +163,42 @@ public final class ClusterExport {
         /// if its group no longer has the state.
         public Iterator<Bytes> pieces(VShardId vshard, int pieceBytes) {
             GroupId group = owners.get(vshard.value());
+            if (isStore()) {
+                return pages(
+                        vshard, Bytes.EMPTY, pieceBytes, page -> keysRead.addAndGet(page.keys()));
+            }
+            Iterator<Bytes> whole =
+                    owners.indexOf(group) == vshard.value()
+                            ? pages(
+                                    vshard,
+                                    new LaneQuery.Cursor(true, 0).encode(),
+                                    pieceBytes,
+                                    page -> {
+                                        if (!page.rows().isEmpty()) {
+                                            undivided.add(group);
+                                        }
+                                    })
+                            : Collections.emptyIterator();
+            Iterator<Bytes> own =
+                    pages(vshard, new LaneQuery.Cursor(false, 0).encode(), pieceBytes, _ -> {});
             return new Iterator<>() {
-                private Bytes from = Bytes.EMPTY;
+                @Override
+                public boolean hasNext() {
+                    return own.hasNext();
+                }
+
+                @Override
+                public Bytes next() {
+                    return whole.hasNext() ? whole.next() : own.next();
+                }
+            };
+        }
+
+        private Iterator<Bytes> pages(
+                VShardId vshard, Bytes first, int pieceBytes, Consumer<ExportRequest.Page> seen) {
+            GroupId group = owners.get(vshard.value());
+            return new Iterator<>() {
+                private Bytes from = first;
                 private boolean hasNext = true;
 
                 @Override
@@ -99,7 +212,7 @@ public final class ClusterExport {
                             read(group, new ExportRequest.Read(number, vshard, from, pieceBytes));
                     from = page.next();
                     hasNext = !from.isEmpty();
-                    keysRead.addAndGet(page.keys());
+                    seen.accept(page);
                     return page.rows();
                 }
             };
@@ -115,10 +228,12 @@ public final class ClusterExport {
     ///
     /// @throws WholeState.Failed if that is not possible now
     public Cut cut() {
+        var _ = formats(); // before the pause
+
         Cut cut = new Cut();
         try {
-            return state.atOneMoment(PAUSE_MAX, cut::open);
-        } catch (WholeState.Failed failed) {
+            return state.atOneMoment(PAUSE_MAX, cut::openWithMetadata);
+        } catch (WholeState.Failed | BackupFailed failed) {
             cut.close();
             throw failed;
         }
@@ -132,9 +247,10 @@ public final class ClusterExport {
             long keys = cut.open(owners).keysStored();
             if (keys > 0) {
                 throw new WholeState.Failed(
-                        "this cluster has "
-                                + keys
-                                + " keys: a backup can only be restored into a new cluster");
+                        "this cluster has %s: a backup can only be restored into a cluster without data. Found a new one, or empty this one%s"
+                                .formatted(
+                                        isStore() ? keys + " keys" : "data",
+                                        isStore() ? " with FLUSHALL" : ""));
             }
         }
     }
@@ -178,7 +294,12 @@ public final class ClusterExport {
     }
 
     private CompletableFuture<Outcome> send(GroupId group, ExportRequest request, ReadLevel level) {
-        return groups.apply(group).ask(request.encode(), level, REQUEST, Reach.HERE);
+        return groups.apply(group)
+                .ask(
+                        isStore() ? request.encode() : LaneQuery.of(request),
+                        level,
+                        REQUEST,
+                        Reach.HERE);
     }
 
     private <T> T decoded(
@@ -186,6 +307,14 @@ public final class ClusterExport {
         Bytes result =
                 switch (scheduler.join(reply)) {
                     case Outcome.Applied applied -> applied.result();
+                    case Outcome.Rejected refused
+                            when refused.code() == Outcome.Code.QUERY_FAILED ->
+                            throw new BackupFailed(
+                                    refused.sentence()
+                                            + (state.view().version() < ClusterVersion.V4
+                                                    ? ". Backups of applications need cluster"
+                                                            + " version 4: see `quorate upgrade`"
+                                                    : ""));
                     case Outcome.Rejected refused ->
                             throw new WholeState.Failed(
                                     group + " did not answer: " + refused.sentence());

@@ -1,14 +1,16 @@
-package dev.quorate.admin.backup;
+package dev.quorate.node.backup;
 
 /// A backup cannot be taken, read or restored; the message names cause and remedy.
 public final class BackupFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    BackupFailed(String sentence) {
+    /// Creates the failure.
+    public BackupFailed(String sentence) {
         super(sentence);
     }
 
-    BackupFailed(String sentence, Throwable cause) {
+    /// Creates the failure.
+    public BackupFailed(String sentence, Throwable cause) {
         super(sentence, cause);
     }
 }

@@ -1,0 +1,97 @@
+package dev.quorate.backup;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a backup holds beside the rows of its vShards.
+///
+/// @param formats see [dev.quorate.api.ShardedStateMachine#backupFormats]
+/// @param owners the group of each vShard
+/// @param undivided the groups with undivided data, which is among the rows of their lowest vShard
+public record BackupManifest(
+        List<String> formats,
+        List<GroupId> owners,
+        List<GroupId> undivided,
+        SavedMetadata metadata) {
+    /// Stands for the manifest that backups of earlier releases lack.
+    public static final BackupManifest OF_STORE =
+            new BackupManifest(
+                    List.of(ExportRequest.STORE), List.of(), List.of(), SavedMetadata.NONE);
+
+    /// Whether the rows are those of the store; otherwise they are [PieceRows].
+    public boolean isOfStore() {
+        return formats.contains(ExportRequest.STORE);
+    }
+
+    /// Why the data cannot be loaded into a cluster; null if it can.
+    public @Nullable String refusal(List<String> targetFormats, List<GroupId> targetOwners) {
+        List<String> missing =
+                formats.stream().filter(one -> !targetFormats.contains(one)).toList();
+        if (!missing.isEmpty()) {
+            return "the backup needs %s, and this cluster has %s: start its nodes with the program that wrote the backup"
+                    .formatted(String.join(", ", missing), String.join(", ", targetFormats));
+        }
+        for (GroupId group : undivided) {
+            GroupId target = targetOwners.get(owners.indexOf(group));
+            if (!vshards(owners, group).equals(vshards(targetOwners, target))) {
+                return "the backup has the state of %s as a whole, as for a service without MovableState, so it needs a group with the same vShards: found the cluster with %d groups, and repeat any moves of the old one. The number of nodes may differ"
+                        .formatted(group, owners.stream().distinct().count());
+            }
+        }
+        return null;
+    }
+
+    private static List<VShardId> vshards(List<GroupId> owners, GroupId group) {
+        return VShardId.all().stream()
+                .filter(one -> owners.get(one.value()).equals(group))
+                .toList();
+    }
+
+    /// The order of a restore; the vShards of one round may be loaded concurrently. Undivided data
+    /// comes first, or it would replace writes to vShards that serve already.
+    public List<List<VShardId>> rounds() {
+        List<VShardId> first =
+                undivided.stream().map(group -> new VShardId(owners.indexOf(group))).toList();
+        return List.of(first, VShardId.all().stream().filter(one -> !first.contains(one)).toList());
+    }
+
+    /// See [SavedMetadata#skippingNumbers].
+    public BackupManifest skippingNumbers() {
+        return new BackupManifest(formats, owners, undivided, metadata.skippingNumbers());
+    }
+
+    /// Encodes the manifest, as described in `docs/formats/backup.md`.
+    public Bytes encode() {
+        BytesWriter out = new BytesWriter().list(formats.stream().map(Bytes::utf8).toList());
+        for (List<GroupId> groups : List.of(owners, undivided)) {
+            out.i32(groups.size());
+            groups.forEach(group -> out.i64(group.value()));
+        }
+        metadata.write(out);
+        return out.finish();
+    }
+
+    /// Decodes what [#encode] wrote; ignores fields that later releases append.
+    public static BackupManifest decode(Bytes encoded) {
+        BytesReader in = new BytesReader(encoded);
+        return new BackupManifest(
+                in.list().stream().map(Bytes::toUtf8).toList(),
+                groups(in),
+                groups(in),
+                SavedMetadata.read(in));
+    }
+
+    private static List<GroupId> groups(BytesReader in) {
+        List<GroupId> groups = new ArrayList<>();
+        for (int left = in.count(Long.BYTES); left > 0; left--) {
+            groups.add(new GroupId(in.i64()));
+        }
+        return groups;
+    }
+}

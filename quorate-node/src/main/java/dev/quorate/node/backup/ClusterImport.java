@@ -1,0 +1,121 @@
+package dev.quorate.node.backup;
+
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.backup.MetadataRestore;
+import dev.quorate.backup.PieceRows;
+import dev.quorate.backup.SavedMetadata;
+import dev.quorate.node.StateRestore;
+import dev.quorate.node.WholeState;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.List;
+
+/// One restore of a backup, of the store or of an application: [#begin], then [#load] for the
+/// vShards of each of the manifest's [rounds][BackupManifest#rounds], then [#end]. Repeating all of
+/// it continues an interrupted restore.
+///
+/// Methods block, and throw [WholeState.Failed] if the cluster refuses or does not reply.
+/// Thread-safe.
+public final class ClusterImport {
+    private final StateRestore restore;
+    private final String name;
+    private final BackupManifest manifest;
+    private final long number;
+    private final String remarks;
+
+    private ClusterImport(
+            StateRestore restore,
+            String name,
+            BackupManifest manifest,
+            long number,
+            String remarks) {
+        this.restore = restore;
+        this.name = name;
+        this.manifest = manifest;
+        this.number = number;
+        this.remarks = remarks;
+    }
+
+    /// Checks that the backup fits the cluster, closes all vShards, and loads catalog, settings and
+    /// sequences.
+    ///
+    /// @param target the same cluster
+    public static ClusterImport begin(
+            StateRestore restore, ClusterExport target, String name, BackupManifest manifest) {
+        SavedMetadata saved = manifest.metadata();
+        MetadataRestore metadata = new MetadataRestore(saved);
+        boolean isUpgraded = target.state().confirmed().version() >= ClusterVersion.V4;
+        if (!isUpgraded && !manifest.isOfStore()) {
+            throw new WholeState.Failed(
+                    "the backup of an application needs cluster version 4: see `quorate upgrade`");
+        }
+        long number = restore.begin(name, owners -> check(target, owners, manifest, metadata));
+        String remarks =
+                " Warning: catalog, settings and sequences are not restored before cluster version"
+                        + " 4.";
+        if (isUpgraded) {
+            restore.loadMetadata(name, number, metadata);
+            remarks =
+                    " Restored %d settings and %d sequences. "
+                                    .formatted(saved.settings().size(), saved.sequences().size())
+                            + (SavedMetadata.of(target.state().view())
+                                            .catalog()
+                                            .equals(saved.catalog())
+                                    ? "The catalog is that of the backup."
+                                    : "Warning: the catalog has changes of this cluster, which are"
+                                            + " kept.");
+        }
+        if (!manifest.undivided().isEmpty()) {
+            // later, this would remove keys of a service that has become movable since the backup
+            restore.emptyAll(number);
+        }
+        return new ClusterImport(restore, name, manifest, number, saved.isUsed() ? remarks : "");
+    }
+
+    private static void check(
+            ClusterExport target,
+            List<GroupId> owners,
+            BackupManifest manifest,
+            MetadataRestore metadata) {
+        String refusal = manifest.refusal(target.formats(), owners);
+        if (refusal != null) {
+            throw new WholeState.Failed(refusal);
+        }
+        target.requireEmpty(owners);
+        // the keys of the store do not depend on a catalog
+        if (!manifest.isOfStore() && !metadata.fits(target.state().confirmed())) {
+            throw new WholeState.Failed(
+                    "this cluster has another catalog than the backup: found a new cluster, and"
+                            + " restore it before the application changes its catalog");
+        }
+    }
+
+    /// See [StateRestore#begin].
+    public long number() {
+        return number;
+    }
+
+    /// Sentences about the metadata for the operator, each after a space.
+    public String remarks() {
+        return remarks;
+    }
+
+    /// Loads a vShard and opens it to clients.
+    ///
+    /// @param pages from [ClusterExport.Cut#pieces]
+    /// @param stampMicros log time of the backup
+    public void load(VShardId vshard, Iterable<Bytes> pages, long stampMicros) {
+        restore.load(
+                number,
+                vshard,
+                manifest.isOfStore() ? pages : () -> PieceRows.pieces(pages.iterator()),
+                stampMicros);
+    }
+
+    /// Ends the restore after all vShards were loaded.
+    public void end() {
+        restore.end(name, number);
+    }
+}

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -65,10 +66,13 @@ final class RecoverCommand implements Callable<Integer> {
             description = "table (default) or json.")
     private JournalCommand.Format format = JournalCommand.Format.TABLE;
 
+    @Mixin private MachinesOptions machines = new MachinesOptions();
+
     @Override
     public Integer call() throws IOException {
         Deque<DirectoryLock> locks = new ArrayDeque<>();
-        Stores stores = new Stores();
+        StoppedMachines named = machines.load();
+        StoppedMachines stores = named == null ? new Stores() : named;
         try {
             List<Path> roots = new ArrayList<>();
             for (Path directory : directories) {
@@ -79,7 +83,10 @@ final class RecoverCommand implements Callable<Integer> {
                 locks.push(DirectoryLock.take(root, "node.lock", refusal));
                 roots.add(root);
             }
-            run(ClusterRecovery.read(roots, stores));
+            run(
+                    named == null
+                            ? ClusterRecovery.readAny(roots, stores)
+                            : ClusterRecovery.read(roots, named));
             return 0;
         } catch (StorageFailure failure) {
             throw new CommandFailure(String.valueOf(failure.getMessage()), failure);

@@ -156,13 +156,13 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         for (SurvivingReplica one : survivors) {
             GroupInfo info = view.routing().group(one.group());
             if (info != null && !info.isGone(one.member().replica()) && one.hasLostState()) {
-                throw new RecoveryRefused(
+                throw RecoveryRefused.needsMachines(
                         "the state of "
                                 + one.group()
                                 + " on "
                                 + one.node()
                                 + " is missing or older than its log: copy the whole directory of"
-                                + " that node, with data/, or repeat this without it");
+                                + " that node, with data/ and states/, or repeat this without it");
             }
         }
     }

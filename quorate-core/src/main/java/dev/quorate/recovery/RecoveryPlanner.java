@@ -1,6 +1,6 @@
 package dev.quorate.recovery;
 
-import dev.quorate.api.StateMachine;
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.metadata.GroupInfo;
@@ -62,9 +62,7 @@ final class RecoveryPlanner {
             MetadataSnapshot saved = survivors.savedMetadata(node);
             return saved == null ? 0 : saved.position().index();
         }
-        try (StateMachine machine = survivors.scratch(node, group)) {
-            return machine.durableApplied();
-        }
+        return survivors.appliedIndex(node, group);
     }
 
     private List<SurvivingReplica> replicasOf(GroupId group) {
@@ -82,11 +80,41 @@ final class RecoveryPlanner {
                             && OwnerRepair.isNeeded(view, data))) {
                 return new RecoveryDecision(first, asRouted(data), List.of(), List.of());
             }
+            if (data.isForeign() && hasOwnerChanges()) {
+                throw RecoveryRefused.needsMachines(
+                        "vShards have moved or were restored, and the logs have commands that this"
+                            + " program cannot apply");
+            }
             long lostIndexes = Math.max(0, data.lastEpoch() - view.index());
             RecoveryPlan plan =
                     RecoveryPlan.of(metadata, survivors.nodes(), replicas, indexGap + lostIndexes);
             return decide(plan, data, mayHaveMoved);
+        } catch (UnknownCommand unknown) {
+            RecoveryRefused refused =
+                    RecoveryRefused.needsMachines(String.valueOf(unknown.getMessage()));
+            refused.initCause(unknown);
+            throw refused;
         }
+    }
+
+    /// Whether a vShard could have two owners, or none, if the logs were not replayed.
+    private boolean hasOwnerChanges() {
+        return !view.vshardMoves().rows().isEmpty()
+                || RestoreState.in(view.settings()) != null
+                || VShardId.all().stream()
+                        .anyMatch(vshard ->
+                                !view.routing()
+                                        .isFirstOwner(
+                                                Objects.requireNonNull(
+                                                        view.routing().groupOf(vshard)),
+                                                vshard))
+                || replicas.stream()
+                        .flatMap(one -> one.entries(survivors))
+                        .anyMatch(entry ->
+                                entry.kind() == Entry.Kind.SESSION_COMMAND
+                                        && ShardChange.isOne(entry.payload())
+                                        && !(ShardChange.decode(entry.payload())
+                                                instanceof ShardChange.Pause));
     }
 
     private RecoveryDecision decide(RecoveryPlan plan, SurvivingData data, boolean mayHaveMoved) {

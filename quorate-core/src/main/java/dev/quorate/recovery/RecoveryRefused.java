@@ -17,4 +17,12 @@ public final class RecoveryRefused extends RuntimeException {
                         + " was installing a snapshot: start the surviving nodes for a minute, so"
                         + " that they complete it, stop them, and repeat this");
     }
+
+    /// The recovery needs other state machines than it was given.
+    public static RecoveryRefused needsMachines(String cause) {
+        return new RecoveryRefused(
+                cause
+                        + ". If the nodes run inside an application, name its state machines with"
+                        + " --machines and --class-path");
+    }
 }

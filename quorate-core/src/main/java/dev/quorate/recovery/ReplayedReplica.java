@@ -96,6 +96,10 @@ final class ReplayedReplica implements AutoCloseable {
         return state.machine() instanceof ShardedStateMachine;
     }
 
+    boolean isMovable() {
+        return state.machine() instanceof ShardedStateMachine sharded && sharded.isMovable();
+    }
+
     ShardTable shards() {
         return state.shards();
     }
@@ -116,6 +120,12 @@ final class ReplayedReplica implements AutoCloseable {
     ///
     /// @param counted receives the size of each
     List<ShardChange> copy(ShardChange.Receive into, LongConsumer counted) {
+        if (!isMovable()) {
+            throw new RecoveryRefused(
+                    into.vshard()
+                            + " must be copied from a group whose state cannot be divided: name all"
+                            + " services of the application, or restore a backup");
+        }
         List<ShardChange> loads = new ArrayList<>();
         BiConsumer<Bytes, List<Remembered>> add =
                 (piece, results) -> {

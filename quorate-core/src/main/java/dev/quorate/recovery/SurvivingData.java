@@ -38,6 +38,7 @@ final class SurvivingData implements AutoCloseable {
     private final Map<GroupId, Long> certain = new TreeMap<>();
     private final Map<GroupId, ReplayedReplica> states = new TreeMap<>();
     private long roomBytes;
+    private boolean isForeign;
 
     /// @param groups all data groups, also those that group 0 does not list
     /// @param copyBytesMax memory for the data that is copied between groups
@@ -72,14 +73,23 @@ final class SurvivingData implements AutoCloseable {
                                 ? new ReplayedReplica(survivors.blank(found.group()), _ -> false)
                                 : open(best, survivors.scratch(best.node(), best.group()));
                 states.put(found.group(), state);
+                if (!state.isSharded()) {
+                    return false;
+                }
                 if (best != null) {
                     state.replay(survivors, best, best.last().index(), (_, _) -> {});
                 }
             }
-            return states.values().stream().allMatch(ReplayedReplica::isSharded);
+            return true;
         } catch (UnknownCommand _) {
+            isForeign = true;
             return false;
         }
+    }
+
+    /// Whether [#replay] has met a command of another program.
+    boolean isForeign() {
+        return isForeign;
     }
 
     private ReplayedReplica open(SurvivingReplica replica, StateMachine machine) {
@@ -180,7 +190,7 @@ final class SurvivingData implements AutoCloseable {
                 BiConsumer<VShardId, Long> offer =
                         (vshard, index) -> {
                             ShardChange.Receive into = wanted.get(vshard);
-                            if (into != null && state.hasData(vshard)) {
+                            if (into != null && state.hasData(vshard) && state.isMovable()) {
                                 long micros =
                                         Math.min(
                                                 certainMicros(replica.group()),

@@ -11,6 +11,7 @@ import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A replica as its stopped node has it on disk.
 ///
@@ -66,6 +67,15 @@ public record SurvivingReplica(NodeId node, StoredReplica stored, long appliedIn
             next += entries.size();
         }
         return true;
+    }
+
+    /// The entries of its log, read as they are needed.
+    public Stream<Entry> entries(Survivors survivors) {
+        return Stream.iterate(
+                        survivors.read(node, group(), stored.log().compacted().index() + 1),
+                        some -> !some.isEmpty(),
+                        some -> survivors.read(node, group(), some.getLast().index() + 1))
+                .flatMap(List::stream);
     }
 
     /// Log time of an entry from the last compacted one on; 0 if unknown.

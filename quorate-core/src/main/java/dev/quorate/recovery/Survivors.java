@@ -28,4 +28,11 @@ public interface Survivors {
 
     /// Like [#scratch], for a replica without data.
     StateMachine blank(GroupId group);
+
+    /// The last entry that the state of [#scratch] contains.
+    default long appliedIndex(NodeId node, GroupId group) {
+        try (StateMachine machine = scratch(node, group)) {
+            return machine.durableApplied();
+        }
+    }
 }

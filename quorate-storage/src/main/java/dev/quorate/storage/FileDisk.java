@@ -107,6 +107,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
+    /// Whether a process has opened the directory for writing.
+    public static boolean isInUse(Path directory) {
+        try (LockFile free = LockFile.tryLock(directory, LOCK)) {
+            return free == null;
+        } catch (IOException missingOrReadOnly) {
+            return false;
+        }
+    }
+
     /// Opens a directory for inspection: no lock is taken, and nothing can be changed.
     ///
     /// @throws StorageFailure if there is no such directory

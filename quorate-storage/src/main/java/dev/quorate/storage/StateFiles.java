@@ -51,6 +51,20 @@ public final class StateFiles implements StateStore {
         return store;
     }
 
+    /// Opens the store of a stopped node for reading; deletes nothing.
+    public static StateFiles readOnly(Disk disk) {
+        StateFiles store = new StateFiles(disk, Runnable::run);
+        store.stop();
+        for (String file : disk.list()) {
+            StateName name = StateName.parse(file);
+            if (name != null) {
+                store.files.merge(
+                        name.group(), name, (a, b) -> a.at().compareTo(b.at()) > 0 ? a : b);
+            }
+        }
+        return store;
+    }
+
     /// Keeps the newer of two files: a crash between a rename and the deletion leaves both.
     private void adopt(StateName name) {
         StateName other = files.get(name.group());

@@ -12,9 +12,13 @@ import dev.quorate.recovery.LogExtension;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryPlan;
 import dev.quorate.recovery.RecoveryRefused;
+import dev.quorate.recovery.SurvivingReplica;
 import dev.quorate.recovery.Survivors;
+import dev.quorate.service.OpaqueServices;
+import dev.quorate.session.SessionCommand;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.Journal;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -60,8 +64,24 @@ public final class ClusterRecovery {
     ///
     /// @throws RecoveryRefused if the cluster cannot be recovered from them
     public static ClusterRecovery read(List<Path> directories, StoppedMachines machines) {
-        List<SurvivingNode> nodes =
-                directories.stream().map(root -> new SurvivingNode(root)).toList();
+        return plan(directories.stream().map(SurvivingNode::new).toList(), machines);
+    }
+
+    /// Like [#read], for directories of any program. Services are recovered without their classes,
+    /// unless keys must be copied between groups.
+    ///
+    /// @param store the machines that keep their files in `data/`
+    public static ClusterRecovery readAny(List<Path> directories, StoppedMachines store) {
+        List<SurvivingNode> nodes = directories.stream().map(SurvivingNode::new).toList();
+        StoppedMachines opaque = StoppedMachines.inMemory(_ -> new OpaqueServices());
+        // `recover` of earlier releases has created data/ for every program
+        boolean isStore =
+                nodes.stream().anyMatch(node -> Files.isDirectory(node.directory().data()))
+                        && !new Directories(nodes, opaque).hasServices();
+        return plan(nodes, isStore ? store : opaque);
+    }
+
+    private static ClusterRecovery plan(List<SurvivingNode> nodes, StoppedMachines machines) {
         requireOneCluster(nodes);
         for (SurvivingNode node : nodes) {
             if (Files.exists(node.directory().recovery())) {
@@ -100,7 +120,51 @@ public final class ClusterRecovery {
 
         @Override
         public StateMachine scratch(NodeId id, GroupId group) {
-            return machines.scratch(node(all, id).config(), group);
+            SurvivingNode node = node(all, id);
+            StateMachine machine = machines.scratch(node.config(), group);
+            return machines.hasSavedStates() ? node.withSavedState(group, machine) : machine;
+        }
+
+        @Override
+        public long appliedIndex(NodeId id, GroupId group) {
+            return machines.hasSavedStates()
+                    ? node(all, id).savedIndex(group)
+                    : Survivors.super.appliedIndex(id, group);
+        }
+
+        /// Judges by the first command in any log; without one, by the saved states.
+        boolean hasServices() {
+            List<SurvivingReplica> replicas =
+                    nodes().stream()
+                            .flatMap(id ->
+                                    stored(id).stream()
+                                            .map(one -> new SurvivingReplica(id, one, 0)))
+                            .filter(one -> !one.group().equals(GroupId.METADATA))
+                            .toList();
+            return replicas.stream()
+                    .flatMap(one -> one.entries(this))
+                    .map(Directories::commandOf)
+                    .filter(command -> !command.isEmpty())
+                    .findFirst()
+                    .map(OpaqueServices::isCommand)
+                    .orElseGet(() -> replicas.stream().anyMatch(this::hasStateOfServices));
+        }
+
+        private boolean hasStateOfServices(SurvivingReplica replica) {
+            SurvivingNode node = node(all, replica.node());
+            try (var _ = node.withSavedState(replica.group(), new OpaqueServices())) {
+                return node.savedIndex(replica.group()) > 0;
+            } catch (RecoveryRefused _) {
+                return false;
+            }
+        }
+
+        private static Bytes commandOf(Entry entry) {
+            if (entry.kind() == Entry.Kind.SESSION_COMMAND
+                    && SessionCommand.isOne(entry.payload())) {
+                return SessionCommand.decode(entry.payload()).command();
+            }
+            return entry.kind() == Entry.Kind.COMMAND ? entry.payload() : Bytes.EMPTY;
         }
 
         @Override
@@ -155,6 +219,7 @@ public final class ClusterRecovery {
             // the node may have had an earlier replica of a group that is lost
             if (step.isNew() && !step.group().equals(GroupId.METADATA)) {
                 machines.discard(node(step.leader().node()).config(), step.group());
+                node(step.leader().node()).discardSavedState(step.group());
             }
         }
         write(new TreeMap<>());

@@ -1,11 +1,19 @@
 package dev.quorate.node.recovery;
 
+import dev.quorate.api.StateMachine;
+import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateStore;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.JournalReader;
+import dev.quorate.storage.StateFiles;
+import dev.quorate.types.GroupId;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The directory of a stopped node that survived. Reading changes no data.
 final class SurvivingNode {
@@ -21,6 +29,9 @@ final class SurvivingNode {
         config = QuorateConfig.load(root);
         directory = new NodeDirectory(root);
         catalog = ClusterCatalog.load(directory.catalog());
+        if (FileDisk.isInUse(directory.journal())) {
+            throw new RecoveryRefused("The node in " + root + " is running: stop it first");
+        }
         FileDisk disk = FileDisk.readOnly(directory.journal());
         journal = JournalReader.of(disk);
     }
@@ -39,5 +50,51 @@ final class SurvivingNode {
 
     JournalReader journal() {
         return journal;
+    }
+
+    /// The last entry in the state that the node has saved for a machine without files; 0 for none.
+    long savedIndex(GroupId group) {
+        if (!Files.isDirectory(directory.states())) {
+            return 0;
+        }
+        try (FileDisk disk = FileDisk.readOnly(directory.states())) {
+            StateStore.Saved saved = StateFiles.readOnly(disk).saved(group);
+            return saved == null ? 0 : saved.at().index();
+        }
+    }
+
+    /// Loads that state, as a start of the node does.
+    ///
+    /// @throws RecoveryRefused if the machine cannot load it; the machine is closed then
+    StateMachine withSavedState(GroupId group, StateMachine machine) {
+        long index = savedIndex(group);
+        if (index == 0) {
+            return machine;
+        }
+        try (FileDisk disk = FileDisk.readOnly(directory.states());
+                SnapshotExchange.Content content = StateFiles.readOnly(disk).open(group)) {
+            machine.restore(index, content);
+            return machine;
+        } catch (RuntimeException failure) {
+            machine.close();
+            RecoveryRefused refused =
+                    RecoveryRefused.needsMachines(
+                            "the state of %s in %s cannot be loaded (%s): if it is damaged, repeat this without that node"
+                                    .formatted(group, directory.states(), failure.getMessage()));
+            refused.initCause(failure);
+            throw refused;
+        }
+    }
+
+    /// Deletes that state durably.
+    void discardSavedState(GroupId group) {
+        try (FileDisk disk = FileDisk.ofReplaceable(directory.states())) {
+            List<GroupId> others =
+                    journal.replicas().stream()
+                            .map(one -> one.replica().group())
+                            .filter(one -> !one.equals(group))
+                            .toList();
+            StateFiles.open(disk, others, Runnable::run).stop();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.api;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,28 @@ public interface ShardedStateMachine extends StateMachine {
         return isMovable() ? List.of("an application's state machine") : List.of();
     }
 
+    /// The move that a copy belongs to.
+    ///
+    /// @param sourceEpoch since when the source owns the vShard
+    /// @param targetEpoch under which the target will own it
+    /// @param clusterVersion every replica of the target can load pieces of this version
+    record Move(
+            GroupId source,
+            long sourceEpoch,
+            GroupId target,
+            long targetEpoch,
+            int clusterVersion) {}
+
     /// A copy in progress.
     interface Copy extends AutoCloseable {
+        /// Called before the first piece if the copy is part of a move, and not of a backup.
+        default void belongsTo(Move move) {}
+
         /// The next piece: first all data, then what has changed since. Looks at a limited amount
         /// of data.
         ///
         /// @param bytesMax approximate size
+        /// @throws UnloadableState if the target could not load the data: the move is cancelled
         Piece next(int bytesMax);
 
         /// Whether the vShard changes faster than it is copied. Its writers are then paused from

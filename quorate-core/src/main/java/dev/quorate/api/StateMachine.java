@@ -3,6 +3,7 @@ package dev.quorate.api;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state of one group, implemented by the embedding application.
@@ -69,6 +70,12 @@ public interface StateMachine extends AutoCloseable {
     public interface Checkpoint extends AutoCloseable {
         /// Writes the complete state, including the kept results.
         void writeTo(SnapshotWriter out);
+
+        /// Checks that the state can be restored. Called before the node saves a machine that keeps
+        /// nothing durable itself; after an exception it keeps the log instead.
+        ///
+        /// @throws UnloadableState if it cannot
+        default void verify() {}
 
         @Override
         void close();
@@ -138,6 +145,10 @@ public interface StateMachine extends AutoCloseable {
     default boolean keepsVersions() {
         return false;
     }
+
+    /// Passes the node's log, for failures that the machine turns into results. Called once, after
+    /// the machine is opened.
+    default void logTo(BiConsumer<String, Throwable> warnings) {}
 
     /// The kept results, in any order. Read when the machine is opened and after [#restore].
     List<Remembered> remembered();

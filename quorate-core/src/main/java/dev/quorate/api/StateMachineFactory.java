@@ -4,6 +4,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.Map;
 
 /// Opens the state machine of each group that a node hosts.
 @FunctionalInterface
@@ -43,4 +44,15 @@ public interface StateMachineFactory {
     /// Deletes the data of all other groups, durably: their replicas were removed from this node,
     /// and a new replica must not find it. Called once, before any machine is opened.
     default void keepOnly(List<GroupId> hosted) {}
+
+    /// Why the machines can never give vShards away; empty if they may. Splits and merges of groups
+    /// are refused with this reason. Any thread.
+    default String whyNotMovable() {
+        return "";
+    }
+
+    /// The version of each hosted service, by name. The node announces them to the cluster.
+    default Map<String, Integer> versions() {
+        return Map.of();
+    }
 }

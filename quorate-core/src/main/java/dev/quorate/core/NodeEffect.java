@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.check.CheckMessage;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
@@ -119,17 +120,19 @@ public sealed interface NodeEffect {
     /// @param number of the piece, from [#FIRST] on, or one of the other constants
     /// @param bytesMax approximate size of the piece
     /// @param maySplit whether all nodes can load a large piece in parts
+    /// @param move null if the machine is to copy only its data
     record CopyShard(
             GroupId group,
             VShardId vshard,
             long attempt,
             long number,
             int bytesMax,
-            boolean maySplit)
+            boolean maySplit,
+            ShardedStateMachine.@Nullable Move move)
             implements ForStateMachine {
         /// A request for a whole piece.
         public CopyShard(GroupId group, VShardId vshard, long attempt, long number, int bytesMax) {
-            this(group, vshard, attempt, number, bytesMax, /* maySplit= */ false);
+            this(group, vshard, attempt, number, bytesMax, /* maySplit= */ false, /* move= */ null);
         }
 
         /// Asks only for the vShard's row.

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.ShardMove.Action;
 import dev.quorate.metadata.MetadataCodec;
@@ -231,7 +232,13 @@ final class ShardMover {
                                 one.move.attempt(),
                                 number,
                                 pieceBytes(),
-                                metadata.view().version() >= ClusterVersion.V4));
+                                metadata.view().version() >= ClusterVersion.V4,
+                                new ShardedStateMachine.Move(
+                                        row.source(),
+                                        metadata.view().routing().epochOf(row.vshard()),
+                                        row.target(),
+                                        row.epoch(),
+                                        metadata.view().version())));
             }
             case Action.Send(GroupId group, ShardChange change) ->
                     send(one, group, Request.Kind.SESSION_WRITE, change.encode());

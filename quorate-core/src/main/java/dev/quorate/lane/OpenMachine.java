@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.backup.MachineExports;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.CopyShard;
@@ -23,6 +24,9 @@ final class OpenMachine {
     /// Size of the entries after which a state is saved, at least.
     static final long SAVE_BYTES_MIN = 1 << 20;
 
+    /// Log time after which a failed save is retried: a command may have removed the cause.
+    private static final long SAVE_RETRY_MICROS = 10_000_000;
+
     /// Memory and disk space of an entry without its payload, roughly.
     private static final int ENTRY_BYTES = 32;
 
@@ -43,6 +47,7 @@ final class OpenMachine {
     // size of the entries applied since the machine was opened, now and when it was last saved
     private long appliedBytes;
     private long savedAtBytes;
+    private long savedAtMicros;
     // batches that the machine could not apply because the disk was full
     private List<Apply> unfinished = List.of();
 
@@ -188,8 +193,15 @@ final class OpenMachine {
     }
 
     /// Copies the next piece of a vShard.
-    void copy(CopyShard request, Completions completions) {
-        NodeInput.ShardCopied copied = copies.next(request, sessions);
+    void copy(CopyShard request, Completions completions, LaneLog log) {
+        NodeInput.ShardCopied copied;
+        try {
+            copied = copies.next(request, sessions);
+        } catch (UnloadableState failure) {
+            log.error(
+                    "Move of %s from %s is cancelled".formatted(request.vshard(), group), failure);
+            copied = copies.failed(request, sessions);
+        }
         if (copied != null) {
             completions.post(copied);
         }
@@ -274,11 +286,15 @@ final class OpenMachine {
     private void saveIfDue() {
         StateStore.Saved saved = states.saved(group);
         long size = saved == null ? 0 : saved.sizeBytes();
-        boolean isDue = appliedBytes - savedAtBytes >= Math.max(SAVE_BYTES_MIN, size);
+        boolean isDue =
+                appliedBytes - savedAtBytes >= Math.max(SAVE_BYTES_MIN, size)
+                        || (states.hasFailed(group)
+                                && appliedMicros - savedAtMicros >= SAVE_RETRY_MICROS);
         // the term of an entry applied before the machine was opened is not known
         if (isDue
                 && applied.term() > 0
                 && states.begin(group, applied, appliedMicros, machine.checkpoint())) {
+            savedAtMicros = appliedMicros;
             savedAtBytes = appliedBytes;
         }
     }

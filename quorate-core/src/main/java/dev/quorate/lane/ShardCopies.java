@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The copies of one group's vShards that are being sent to other groups.
@@ -46,6 +47,17 @@ final class ShardCopies {
 
     private final TreeMap<VShardId, Open> copies = new TreeMap<>();
 
+    // vShards whose last copy has failed, until their move has seen that
+    private final Set<VShardId> unloadable = new TreeSet<>();
+
+    /// Ends a copy whose data the target could not load. The move then asks for the row, and is
+    /// cancelled.
+    ShardCopied failed(CopyShard request, SessionedMachine sessions) {
+        close(copies.remove(request.vshard()));
+        unloadable.add(request.vshard());
+        return answer(request, Status.LOST, sessions);
+    }
+
     /// Answers a request for the next piece; null if it only ends the copy.
     @Nullable ShardCopied next(CopyShard request, SessionedMachine sessions) {
         VShardId vshard = request.vshard();
@@ -53,7 +65,9 @@ final class ShardCopies {
             close(copies.remove(vshard));
             return null;
         }
-        if (!(sessions.machine() instanceof ShardedStateMachine machine) || !machine.isMovable()) {
+        if (!(sessions.machine() instanceof ShardedStateMachine machine)
+                || !machine.isMovable()
+                || unloadable.remove(vshard)) {
             return answer(request, Status.UNSUPPORTED, sessions);
         }
         if (request.number() == CopyShard.ONLY_ROW) {
@@ -69,6 +83,9 @@ final class ShardCopies {
                             new HashSet<>(),
                             new ArrayDeque<>());
             copies.put(vshard, open);
+            if (request.move() != null) {
+                open.copy().belongsTo(request.move());
+            }
         } else if (open == null || open.attempt() != request.attempt()) {
             // the machine was closed and opened again: what has changed meanwhile is not known
             return answer(request, Status.LOST, sessions);

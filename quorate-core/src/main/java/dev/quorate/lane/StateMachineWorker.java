@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
@@ -66,6 +67,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private int prepared;
     private long wallMicros;
     private volatile String trouble = "";
+    private volatile boolean hasUnshardedMachine;
 
     /// @param flushEveryNanos interval of the flushes; commands are durable after two, at the
     ///   latest
@@ -113,7 +115,12 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     /// Why the machines cannot be flushed; empty if they can. Any thread.
     @Override
     public String trouble() {
-        return trouble.isEmpty() ? states.trouble() : trouble;
+        return trouble;
+    }
+
+    /// Whether a machine was opened whose state is not divided into vShards. Any thread.
+    public boolean hasUnshardedMachine() {
+        return hasUnshardedMachine;
     }
 
     @Override
@@ -302,6 +309,10 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (created == null) {
             throw new IllegalStateException("the state machine factory returned null");
         }
+        created.logTo((event, cause) -> log.warn(event + " in " + group, cause));
+        if (!(created instanceof ShardedStateMachine)) {
+            hasUnshardedMachine = true;
+        }
         return created;
     }
 
@@ -346,7 +357,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private void copy(CopyShard copy) {
         OpenMachine open = machines.get(copy.group());
         if (open != null) { // otherwise the core asks again
-            open.copy(copy, completions);
+            open.copy(copy, completions, log);
         }
     }
 

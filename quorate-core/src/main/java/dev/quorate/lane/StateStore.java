@@ -69,7 +69,12 @@ public interface StateStore {
     /// Deletes the group's state durably, and cancels a save that is running.
     void delete(GroupId group);
 
-    /// Why the last save has failed; empty if it has not. Any thread.
+    /// Whether the last save of a group has failed. Does not block.
+    default boolean hasFailed(GroupId group) {
+        return false;
+    }
+
+    /// Why the last save of some group has failed; empty if none has. Any thread.
     default String trouble() {
         return "";
     }

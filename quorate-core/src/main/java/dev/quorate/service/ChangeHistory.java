@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's state, of limited size. State machines keep one so that clients
@@ -19,9 +20,11 @@ public final class ChangeHistory {
     /// Default for the size of all kept changes, in bytes.
     public static final int BYTES_MAX = 256 << 10;
 
-    private static final int REPORT_BYTES = 128 << 10;
+    /// Size from which on a report includes no further entry.
+    static final int REPORT_BYTES = 128 << 10;
 
     private final int bytesMax;
+    private final Consumer<Change> dropped;
     // the first `head` changes are dropped already
     private final ArrayList<Change> changes = new ArrayList<>();
     // the last change of each key; null until a client watches a single key, which most never do
@@ -35,6 +38,12 @@ public final class ChangeHistory {
     /// @param begins it is complete after this index: the last one applied so far
     /// @param bytesMax size of the kept changes; the latest entry's are kept in any case
     public ChangeHistory(long begins, int bytesMax) {
+        this(begins, bytesMax, _ -> {});
+    }
+
+    /// @param dropped receives each change that is not kept any more, in order
+    ChangeHistory(long begins, int bytesMax, Consumer<Change> dropped) {
+        this.dropped = dropped;
         this.begins = begins;
         this.bytesMax = bytesMax;
     }
@@ -61,6 +70,7 @@ public final class ChangeHistory {
         while (head < changes.size() && changes.get(head).index() == begins) {
             Change gone = changes.get(head);
             bytes -= gone.bytes();
+            dropped.accept(gone);
             if (lastIndexes != null) {
                 lastIndexes.remove(gone.key(), gone.index());
             }
@@ -107,6 +117,23 @@ public final class ChangeHistory {
             }
         }
         return new ChangeReport.Changes(found, Math.max(applied, changes.getLast().index()));
+    }
+
+    /// All changes after this index are kept.
+    long begins() {
+        return begins;
+    }
+
+    /// A view of the kept changes after an index.
+    List<Change> kept(long after) {
+        return changes.subList(firstAfter(after), changes.size());
+    }
+
+    /// The kept changes of a key after an index.
+    List<Change> kept(long after, Bytes key) {
+        return lastIndex(key) <= after
+                ? List.of()
+                : kept(after).stream().filter(change -> change.key().equals(key)).toList();
     }
 
     /// Index of the last change of a key; 0 if none is kept.

@@ -27,4 +27,21 @@ public interface Codec<T extends @Nullable Object> {
     default long digest(Bytes encoded) {
         return Hash64.of(encoded);
     }
+
+    /// The newest version of the service that has changed this format; see [Since].
+    default int version() {
+        return 1;
+    }
+
+    /// The oldest version of the service that understands a command or query completely; at most
+    /// [#version()].
+    default int versionOf(T value) {
+        return 1;
+    }
+
+    /// The format for log entries before cluster version 4, which nodes of older releases apply
+    /// too. Each of the two codecs decodes what the other one encodes.
+    default Codec<T> legacy() {
+        return this;
+    }
 }

@@ -1,81 +1,203 @@
 package dev.quorate.service;
 
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateMachine.Command;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.VShardId;
 import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One service in one group: its state and its latest changes.
 final class HostedService {
+    /// Log time after which an unused [KeyIndex] is dropped.
+    private static final long INDEX_MICROS = 30_000_000;
+
     private final TypedState<?, ?, ?, ?> state;
-    private ChangeHistory history = new ChangeHistory(0, ChangeHistory.BYTES_MAX);
+    private KeyHistory history = new KeyHistory(0, ChangeHistory.BYTES_MAX);
+
+    /// The newest version that a log entry has named for this state. Until one has, nodes of older
+    /// releases may have to load it.
+    private int version = ServiceRequest.UNVERSIONED;
+
+    private @Nullable KeyIndex keyIndex;
+
+    // log time of the first command after the index was last used; 0 before that command
+    private long indexIdleMicros;
 
     HostedService(TypedState<?, ?, ?, ?> state) {
         this.state = state;
-    }
-
-    Bytes apply(ServiceRequest command, long index, long stampMicros) {
-        ServiceAnswer answer = state.apply(command, index, stampMicros);
-        if (answer instanceof ServiceAnswer.Value(Bytes encoded)) {
-            Bytes content = ServiceChange.encode(command.payload(), encoded);
-            history.add(new Change(index, stampMicros, Bytes.utf8(command.key()), content));
-        }
-        return answer.encode();
-    }
-
-    Bytes query(ServiceRequest query) {
-        return state.query(query).encode();
-    }
-
-    Bytes changes(ChangesQuery query, long applied) {
-        @Nullable String key = query.key();
-        return history.after(query.after(), key == null ? null : Bytes.utf8(key), applied).encode();
     }
 
     TypedState<?, ?, ?, ?> state() {
         return state;
     }
 
+    int version() {
+        return version;
+    }
+
+    /// @param failed receives an exception after which the state may have changed
+    Bytes apply(ServiceRequest request, Command entry, Consumer<RuntimeException> failed) {
+        String key = request.key();
+        long index = entry.index();
+        long micros = entry.stampMicros();
+        int needed = ServiceRequest.versionOf(entry.command());
+        int others = keyIndex == null ? 0 : keyIndex.countOthers(key);
+        ServiceAnswer answer =
+                state.apply(
+                        request,
+                        needed,
+                        index,
+                        micros,
+                        failure -> {
+                            history.recent().add(EventKind.FAILED.ofKey(key, index, micros));
+                            failed.accept(failure);
+                        });
+        version = Math.max(version, needed);
+        if (answer instanceof ServiceAnswer.Value(Bytes encoded)) {
+            Bytes content = ServiceChange.encode(request.payload(), encoded);
+            history.recent().add(new Change(index, micros, Bytes.utf8(key), content));
+        }
+        indexIdleMicros = indexIdleMicros == 0 ? micros : indexIdleMicros;
+        if (keyIndex != null
+                && (keyIndex.countOthers(key) != others
+                        || micros - indexIdleMicros > INDEX_MICROS)) {
+            keyIndex = null;
+        }
+        touch(key);
+        return answer.encode();
+    }
+
     long wakeAtMicros() {
         return state.state().wakeAtMicros();
     }
 
-    void wake(long stampMicros) {
+    /// @return the keys that have changed; null if any may have
+    @Nullable List<String> wake(long index, long stampMicros) {
+        Collection<String> due = state.state().keysDue(stampMicros);
+        List<String> keys = due == null ? null : List.copyOf(due);
         state.state().wake(stampMicros);
+        if (keyIndex != null) {
+            keyIndex.touchAny();
+        }
+        if (keys == null) {
+            history.addForAnyKey(EventKind.WOKEN.ofKey(null, index, stampMicros));
+            return null;
+        }
+        for (String key : keys) {
+            history.recent().add(EventKind.WOKEN.ofKey(key, index, stampMicros));
+            touch(key);
+        }
+        return keys;
     }
 
+    // ---- watches --------------------------------------------------------------------------------
+
+    Bytes changes(ChangesQuery query, long applied) {
+        @Nullable String key = query.key();
+        ChangeReport report =
+                history.recent()
+                        .after(query.after(), key == null ? null : Bytes.utf8(key), applied);
+        return report instanceof ChangeReport.Changes(List<Change> changes, long upTo)
+                ? new ChangeReport.Changes(commandsOf(changes), upTo).encode()
+                : report.encode();
+    }
+
+    /// Older releases cannot decode other events.
+    private static List<Change> commandsOf(List<Change> changes) {
+        return changes.stream().filter(EventKind::isCommand).toList();
+    }
+
+    WatchReply events(WatchQuery query, long applied) {
+        @Nullable String key = query.key();
+        return key == null
+                ? history.nextOfGroup(query.request(), applied)
+                : history.next(Bytes.utf8(key), query.request(), applied);
+    }
+
+    // ---- saved states ---------------------------------------------------------------------------
+
     Bytes save() {
-        BytesWriter out = new BytesWriter().bytes(state.save());
-        history.save(out);
+        BytesWriter out = new BytesWriter().bytes(state.save()).i64(history.recent().begins());
+        List<Change> changes = history.recent().kept(0);
+        if (version == ServiceRequest.UNVERSIONED) {
+            ChangeReport.write(commandsOf(changes), out);
+        } else {
+            ChangeReport.write(changes, out);
+            history.writeRest(out.i32(version));
+        }
         return out.finish();
     }
 
     void load(Bytes saved) {
         BytesReader in = new BytesReader(saved);
-        state.load(in.bytes());
-        history = ChangeHistory.load(in, ChangeHistory.BYTES_MAX);
+        Bytes content = in.bytes();
+        long begins = in.i64();
+        List<Change> changes = ChangeReport.read(in);
+        if (in.hasMore()) {
+            raiseVersion(in.i32(), "the saved state");
+            history = KeyHistory.readRest(in, begins, ChangeHistory.BYTES_MAX);
+        } else {
+            history = new KeyHistory(begins, ChangeHistory.BYTES_MAX);
+        }
         in.end();
+        changes.forEach(history.recent()::add);
+        state.load(content);
     }
 
-    /// Whether its keys can move to other groups; see [MovableState].
-    boolean isMovable() {
-        return state.isMovable();
+    /// Data of this version follows; see [TypedState#requireVersion].
+    void raiseVersion(int needed, String what) {
+        state.requireVersion(needed, what);
+        version = Math.max(version, needed);
     }
 
-    Collection<String> keys() {
-        return state.keys();
+    // ---- moves of vShards -----------------------------------------------------------------------
+
+    KeyIndex keyIndex() {
+        if (keyIndex == null) {
+            keyIndex = new KeyIndex(state::keys);
+        }
+        indexIdleMicros = 0;
+        return keyIndex;
     }
 
-    Bytes save(String key) {
-        return state.save(key);
+    private void touch(String key) {
+        if (keyIndex != null) {
+            keyIndex.touch(key);
+            keyIndex = keyIndex.isBloated() ? null : keyIndex;
+        }
     }
 
-    void add(Bytes saved) {
-        state.add(saved);
+    KeyHistory.Export exportChanges(VShardId vshard, ShardedStateMachine.Move move) {
+        return history.export(vshard, move);
     }
 
-    void remove(String key) {
+    void receiveChanges(Bytes part, Command entry) {
+        version = Math.max(version, 1);
+        VShardId arriving = history.receive(part, entry.index());
+        if (arriving != null) {
+            history.recent()
+                    .add(EventKind.ARRIVING.ofShard(arriving, entry.index(), entry.stampMicros()));
+        }
+    }
+
+    /// Replaces the state of a key by that of another group; null for none.
+    void replace(String key, @Nullable Bytes saved) {
         state.remove(key);
+        if (saved != null) {
+            state.add(saved);
+        }
+        touch(key);
+    }
+
+    void remove(VShardId vshard, Command entry) {
+        keyIndex().keys(vshard).forEach(state::remove);
+        keyIndex().clear(vshard);
+        history.removed(vshard, entry.index());
+        history.recent().add(EventKind.LEFT.ofShard(vshard, entry.index(), entry.stampMicros()));
     }
 }

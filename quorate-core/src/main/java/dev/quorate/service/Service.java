@@ -72,6 +72,11 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
         return name;
     }
 
+    /// The version of the service in this program; see [Since].
+    public int version() {
+        return Math.max(commands.version(), queries.version());
+    }
+
     /// The format of commands.
     public Codec<C> commands() {
         return commands;

@@ -15,7 +15,21 @@ public sealed interface ServiceAnswer {
     /// A refusal.
     ///
     /// @param sentence the reason
-    record Refused(String sentence) implements ServiceAnswer {}
+    record Refused(String sentence) implements ServiceAnswer {
+        /// The answer after an unexpected exception. Its first words are part of the format.
+        static Refused failure(String service, RuntimeException cause) {
+            return new Refused(failurePrefix(service) + cause);
+        }
+
+        /// Whether the service has failed instead of refusing, so that its state may have changed.
+        public boolean isFailureOf(String service) {
+            return sentence.startsWith(failurePrefix(service));
+        }
+
+        private static String failurePrefix(String service) {
+            return "the service " + service + " threw ";
+        }
+    }
 
     /// Encodes the answer: a kind, then its content.
     default Bytes encode() {

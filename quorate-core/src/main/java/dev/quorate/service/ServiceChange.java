@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// A command that a service has applied, as its watchers see it. Refused commands change nothing
 /// and are not reported.
 ///
-/// @param index the log entry; continue after it
+/// @param index the entry in the log of the group that owned the key at that time
 /// @param stampMicros its log time
 /// @param answer what its client was answered
 public record ServiceChange<C, A extends @Nullable Object>(
-        String key, C command, A answer, long index, long stampMicros) {
+        String key, C command, A answer, long index, long stampMicros)
+        implements ServiceEvent<C, A> {
     /// Encodes the content of a [Change].
     static Bytes encode(Bytes command, Bytes answer) {
         return new BytesWriter().bytes(command).bytes(answer).finish();

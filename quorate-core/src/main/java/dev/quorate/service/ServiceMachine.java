@@ -3,6 +3,7 @@ package dev.quorate.service;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -13,13 +14,18 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// The state machine of a group that hosts services. It keeps everything in memory; the node saves
 /// it ([dev.quorate.lane.StateStore]).
 final class ServiceMachine implements ShardedStateMachine {
     private static final int FORMAT = 1;
     private static final int PIECE_BYTES = 1 << 16;
+
+    /// Shortest log time between two warnings about failed commands.
+    private static final long WARNING_MICROS = 1_000_000;
 
     private final Collection<Service<?, ?, ?>> hosted;
     private final TreeMap<String, HostedService> services = new TreeMap<>();
@@ -29,6 +35,9 @@ final class ServiceMachine implements ShardedStateMachine {
 
     private final Map<Bytes, Bytes> remembered = new LinkedHashMap<>();
     private final ServiceShards shards = new ServiceShards(services);
+    private BiConsumer<String, Throwable> warnings = (_, _) -> {};
+    private long silentUntilMicros;
+    private long failures;
 
     ServiceMachine(Collection<Service<?, ?, ?>> hosted) {
         this.hosted = hosted;
@@ -60,9 +69,9 @@ final class ServiceMachine implements ShardedStateMachine {
             command.forget().forEach(remembered::remove);
             Bytes result = Bytes.EMPTY;
             if (command.command().isEmpty()) {
-                wake(command.stampMicros());
+                wake(command);
             } else if (ServiceShards.isCommand(command.command())) {
-                shards.execute(command.command(), remembered);
+                shards.execute(command, remembered);
             } else {
                 result = apply(command);
             }
@@ -88,31 +97,50 @@ final class ServiceMachine implements ShardedStateMachine {
                     "entry %d is not a command of a service: %s"
                             .formatted(command.index(), malformed.getMessage()));
         }
-        wakeIfDue(command.stampMicros());
+        // so that the result does not depend on when the tick comes
+        wake(command);
         HostedService service = services.get(request.service());
         if (service == null) {
             throw new UnknownCommand(
                     "entry %d is for service %s, which this node does not host"
                             .formatted(command.index(), request.service()));
         }
-        Bytes answer = service.apply(request, command.index(), command.stampMicros());
+        Bytes answer =
+                service.apply(
+                        request,
+                        command,
+                        failure -> logFailure(request.service(), command, failure));
         shards.changed(request.service(), request.key());
         return answer;
     }
 
-    /// Wakes the services before a command whose log time has passed what they wait for, so that
-    /// the result does not depend on when the tick comes.
-    private void wakeIfDue(long stampMicros) {
-        if (tickAtMicros() <= stampMicros) {
-            wake(stampMicros);
+    @Override
+    public void logTo(BiConsumer<String, Throwable> log) {
+        warnings = log;
+    }
+
+    private void logFailure(String service, Command command, RuntimeException failure) {
+        failures++;
+        if (command.stampMicros() >= silentUntilMicros) {
+            warnings.accept(
+                    "Command of service %s failed and may be applied in part (%d since the last such line): entry %d"
+                            .formatted(service, failures, command.index()),
+                    failure);
+            silentUntilMicros = command.stampMicros() + WARNING_MICROS;
+            failures = 0;
         }
     }
 
-    private void wake(long stampMicros) {
+    /// Wakes the services that wait for the log time of this entry.
+    private void wake(Command entry) {
         services.forEach((name, service) -> {
-            if (service.wakeAtMicros() <= stampMicros) {
-                service.wake(stampMicros);
-                shards.changed(name);
+            if (service.wakeAtMicros() <= entry.stampMicros()) {
+                List<String> keys = service.wake(entry.index(), entry.stampMicros());
+                if (keys == null) {
+                    shards.changed(name);
+                } else {
+                    keys.forEach(key -> shards.changed(name, key));
+                }
             }
         });
     }
@@ -128,12 +156,19 @@ final class ServiceMachine implements ShardedStateMachine {
 
     @Override
     public Bytes query(Bytes query, QueryContext context) {
+        if (WatchQuery.isOne(query)) {
+            WatchQuery asked = WatchQuery.decode(query);
+            return hosted(asked.service()).events(asked, context.appliedIndex()).encode();
+        }
         if (ChangesQuery.isOne(query)) {
             ChangesQuery asked = ChangesQuery.decode(query);
             return hosted(asked.service()).changes(asked, context.appliedIndex());
         }
         ServiceRequest asked = ServiceRequest.decode(query);
-        return hosted(asked.service()).query(asked);
+        return hosted(asked.service())
+                .state()
+                .query(asked, ServiceRequest.versionOf(query))
+                .encode();
     }
 
     private HostedService hosted(String name) {
@@ -169,7 +204,8 @@ final class ServiceMachine implements ShardedStateMachine {
     /// States of services that this program does not host cannot be divided by key.
     @Override
     public boolean isMovable() {
-        return others.isEmpty() && services.values().stream().allMatch(HostedService::isMovable);
+        return others.isEmpty()
+                && services.values().stream().allMatch(service -> service.state().isMovable());
     }
 
     @Override
@@ -203,7 +239,16 @@ final class ServiceMachine implements ShardedStateMachine {
     public Checkpoint checkpoint() {
         List<Bytes> parts = new ArrayList<>();
         TreeMap<String, Bytes> states = new TreeMap<>(others);
-        services.forEach((name, service) -> states.put(name, service.save()));
+        for (HostedService service : services.values()) {
+            String name = service.state().name();
+            try {
+                states.put(name, service.save());
+            } catch (RuntimeException | StackOverflowError failure) {
+                return new Unwritable(
+                        new UnloadableState(
+                                "service " + name + " cannot encode its state", failure));
+            }
+        }
         parts.add(new BytesWriter().u8(FORMAT).i32(states.size()).finish());
         states.forEach((name, state) -> {
             parts.add(new BytesWriter().text(name).i32(state.length()).finish());
@@ -212,11 +257,45 @@ final class ServiceMachine implements ShardedStateMachine {
         BytesWriter results = new BytesWriter().i32(remembered.size());
         remembered.forEach((name, result) -> results.bytes(name).bytes(result));
         parts.add(results.finish());
-        return new Frozen(parts);
+        return new Frozen(parts, hosted, states);
+    }
+
+    /// Fails only the save or snapshot: the replica and its other services continue.
+    private record Unwritable(UnloadableState failure) implements Checkpoint {
+        @Override
+        public void verify() {
+            throw failure;
+        }
+
+        @Override
+        public void writeTo(SnapshotWriter out) {
+            throw failure;
+        }
+
+        @Override
+        public void close() {
+            // memory only
+        }
     }
 
     /// The encoded state.
-    private record Frozen(List<Bytes> parts) implements Checkpoint {
+    ///
+    /// @param states those of the parts that belong to a service, by its name
+    private record Frozen(
+            List<Bytes> parts, Collection<Service<?, ?, ?>> hosted, Map<String, Bytes> states)
+            implements Checkpoint {
+        /// Loads each state into a new instance, which is then dropped.
+        @Override
+        public void verify() {
+            for (Service<?, ?, ?> service : hosted) {
+                try {
+                    service.create().load(Objects.requireNonNull(states.get(service.name())));
+                } catch (RuntimeException | Error failure) {
+                    throw new UnloadableState(service + " cannot load what it has saved", failure);
+                }
+            }
+        }
+
         @Override
         public void writeTo(SnapshotWriter out) {
             for (Bytes part : parts) {

@@ -10,11 +10,36 @@ import dev.quorate.types.MalformedBytes;
 ///
 /// @param payload the encoded command or query
 public record ServiceRequest(String service, String key, Bytes payload) {
+    /// The version of a request in the format that all releases understand.
+    public static final int UNVERSIONED = 0;
+
     private static final int FORMAT = 1;
+    private static final int VERSIONED_FORMAT = 3;
 
     /// Encodes the request.
     public Bytes encode() {
         return new BytesWriter().u8(FORMAT).text(service).text(key).bytes(payload).finish();
+    }
+
+    /// Encodes the request so that only replicas with this version of the service execute it. Needs
+    /// cluster version 4, except for [#UNVERSIONED].
+    public Bytes encode(int version) {
+        return version == UNVERSIONED
+                ? encode()
+                : new BytesWriter()
+                        .u8(VERSIONED_FORMAT)
+                        .i32(version)
+                        .text(service)
+                        .text(key)
+                        .bytes(payload)
+                        .finish();
+    }
+
+    /// The version of the service that an encoded request needs.
+    ///
+    /// @throws MalformedBytes if it is not a request of a known format
+    static int versionOf(Bytes encoded) {
+        return readVersion(new BytesReader(encoded));
     }
 
     /// Decodes what [#encode()] wrote.
@@ -22,7 +47,7 @@ public record ServiceRequest(String service, String key, Bytes payload) {
     /// @throws MalformedBytes if it is not a request of a known format
     public static ServiceRequest decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
-        requireFormat(in);
+        readVersion(in);
         ServiceRequest request = new ServiceRequest(in.text(), in.text(), in.bytes());
         in.end();
         return request;
@@ -33,14 +58,16 @@ public record ServiceRequest(String service, String key, Bytes payload) {
     /// @throws MalformedBytes if there is none
     static String serviceOf(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
-        requireFormat(in);
+        readVersion(in);
         return in.text();
     }
 
-    private static void requireFormat(BytesReader in) {
+    private static int readVersion(BytesReader in) {
         int format = in.u8();
-        if (format != FORMAT) {
-            throw new MalformedBytes("a request of a service in format " + format);
-        }
+        return switch (format) {
+            case FORMAT -> UNVERSIONED;
+            case VERSIONED_FORMAT -> in.i32();
+            default -> throw new MalformedBytes("a request of a service in format " + format);
+        };
     }
 }

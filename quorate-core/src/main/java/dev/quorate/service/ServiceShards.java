@@ -1,7 +1,9 @@
 package dev.quorate.service;
 
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.ShardedStateMachine.Piece;
+import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
@@ -11,13 +13,14 @@ import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Copies and removes the keys of vShards that move between groups, for all services of a group.
 final class ServiceShards {
@@ -33,9 +36,6 @@ final class ServiceShards {
         this.services = services;
     }
 
-    /// A key of a service.
-    private record ServiceKey(String service, String key) {}
-
     static VShardId of(String key) {
         return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
     }
@@ -43,24 +43,38 @@ final class ServiceShards {
     /// The vShard of a command or query; none if it is about no single key.
     static List<VShardId> of(Bytes request) {
         try {
-            String key =
-                    ChangesQuery.isOne(request)
-                            ? ChangesQuery.decode(request).key()
-                            : ServiceRequest.decode(request).key();
+            String key = keyOf(request);
             return key == null ? List.of() : List.of(of(key));
         } catch (MalformedBytes _) {
             return List.of();
         }
     }
 
+    private static @Nullable String keyOf(Bytes request) {
+        if (WatchQuery.isOne(request)) {
+            return WatchQuery.decode(request).key();
+        }
+        return ChangesQuery.isOne(request)
+                ? ChangesQuery.decode(request).key()
+                : ServiceRequest.decode(request).key();
+    }
+
     /// Must be called after each command.
     void changed(String service, String key) {
-        copies.forEach(copy -> copy.changed(new ServiceKey(service, key)));
+        if (copies.isEmpty()) {
+            return;
+        }
+        VShardId vshard = of(key);
+        for (KeyCopy copy : copies) {
+            if (copy.vshard.equals(vshard)) {
+                copy.part(service).changed(key);
+            }
+        }
     }
 
     /// Must be called after a service may have changed any of its keys.
     void changed(String service) {
-        copies.forEach(copy -> copy.changed(service));
+        copies.forEach(copy -> copy.part(service).changedAny());
     }
 
     Copy copy(VShardId vshard) {
@@ -86,10 +100,11 @@ final class ServiceShards {
     /// Executes [#loading] or [#removing].
     ///
     /// @param remembered receives the results of session writes
-    void execute(Bytes command, Map<Bytes, Bytes> remembered) {
-        BytesReader in = new BytesReader(command);
+    void execute(StateMachine.Command entry, Map<Bytes, Bytes> remembered) {
+        BytesReader in = new BytesReader(entry.command());
         if (in.u8() == REMOVE) {
-            remove(new VShardId(in.i32()));
+            VShardId vshard = new VShardId(in.i32());
+            services.values().forEach(service -> service.remove(vshard, entry));
             return;
         }
         for (int left = in.count(8); left > 0; left--) {
@@ -97,96 +112,53 @@ final class ServiceShards {
         }
         while (in.hasMore()) {
             String name = in.text();
-            String key = in.text();
+
             HostedService service = services.get(name);
             if (service == null) {
                 throw new UnknownCommand(
                         "keys of service %s arrive, which this node does not host".formatted(name));
             }
-            service.remove(key);
-            if (in.u8() == 1) {
-                service.add(in.bytes());
-            }
+            ServiceCopy.load(in, service, entry);
         }
     }
 
-    private void remove(VShardId vshard) {
-        for (HostedService service : services.values()) {
-            for (String key : keys(service, vshard)) {
-                service.remove(key);
-            }
-        }
-    }
-
-    /// In the same order on all replicas.
-    private static Set<String> keys(HostedService service, VShardId vshard) {
-        Set<String> keys = new TreeSet<>(service.keys());
-        keys.removeIf(key -> !of(key).equals(vshard));
-        return keys;
-    }
-
-    /// Sends each key once, and again when it has changed.
+    /// The copies of all services.
     private final class KeyCopy implements Copy {
         private static final int CHANGES_EXPECTED = 16;
 
         private final VShardId vshard;
-        private final Set<ServiceKey> waiting = new LinkedHashSet<>();
-        private final Set<ServiceKey> sent = new LinkedHashSet<>();
-
-        // keys that were sent, and how many the copy should need
-        private long written;
-        private final long expected;
+        private final Map<String, ServiceCopy> parts = new TreeMap<>();
 
         KeyCopy(VShardId vshard) {
             this.vshard = vshard;
-            services.keySet().forEach(this::changed);
-            expected = 2L * waiting.size() + CHANGES_EXPECTED;
+            services.forEach((name, service) -> parts.put(name, new ServiceCopy(service, vshard)));
+        }
+
+        private ServiceCopy part(String service) {
+            return Objects.requireNonNull(parts.get(service));
+        }
+
+        @Override
+        public void belongsTo(ShardedStateMachine.Move move) {
+            parts.values().forEach(part -> part.belongsTo(move));
         }
 
         @Override
         public boolean isBehind() {
-            return written > expected;
-        }
-
-        private void changed(ServiceKey key) {
-            if (of(key.key()).equals(vshard)) {
-                waiting.add(key);
-            }
-        }
-
-        private void changed(String name) {
-            HostedService service = services.get(name);
-            if (service != null) {
-                keys(service, vshard).forEach(key -> waiting.add(new ServiceKey(name, key)));
-            }
-            // those that are gone now
-            sent.stream().filter(key -> key.service().equals(name)).forEach(waiting::add);
+            return parts.values().stream().mapToLong(ServiceCopy::excess).sum() > CHANGES_EXPECTED;
         }
 
         @Override
         public Piece next(int bytesMax) {
             BytesWriter out = new BytesWriter();
-
-            Iterator<ServiceKey> keys = waiting.iterator();
-            while (keys.hasNext() && out.length() < bytesMax) {
-                ServiceKey next = keys.next();
-                keys.remove();
-                write(next, out);
-                written++;
+            boolean isLast = true;
+            for (ServiceCopy part : parts.values()) {
+                isLast &= part.writeKeys(out, bytesMax);
             }
-            return new Piece(out.finish(), waiting.isEmpty());
-        }
-
-        private void write(ServiceKey next, BytesWriter out) {
-            HostedService service = services.get(next.service());
-            boolean exists = service != null && service.keys().contains(next.key());
-            out.text(next.service()).text(next.key()).u8(exists ? 1 : 0);
-            if (service == null || !exists) {
-                sent.remove(next);
-            } else {
-                sent.add(next);
-                out.bytes(service.save(next.key()));
+            for (ServiceCopy part : parts.values()) {
+                part.writeChanges(out, isLast);
             }
+            return new Piece(out.finish(), isLast);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /// The state that one group has of a service, in memory. Quorate saves it to disk, copies it to new
@@ -39,7 +40,8 @@ public interface ServiceState<
         C, Q extends @Nullable Object, A extends @Nullable Object, S extends @Nullable Object> {
     /// Applies a command.
     ///
-    /// An exception is the client's answer too. It must be thrown before anything has changed, and
+    /// A [CommandRefused] must be thrown before anything has changed. Any other exception is
+    /// logged, and the client learns that the command may be applied in part. Both must be thrown
     /// on every replica.
     ///
     /// @return the client's answer
@@ -68,4 +70,13 @@ public interface ServiceState<
     ///
     /// @param stampMicros log time
     default void wake(long stampMicros) {}
+
+    /// The keys that [#wake] is about to change, in a deterministic order. Their watchers get a
+    /// [ServiceEvent.Woken], and a move copies only them again.
+    ///
+    /// @param stampMicros the log time that `wake` is called with next
+    /// @return null if any key may change
+    default @Nullable Collection<String> keysDue(long stampMicros) {
+        return null;
+    }
 }

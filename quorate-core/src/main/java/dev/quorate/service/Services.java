@@ -3,9 +3,11 @@ package dev.quorate.service;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The services that a node hosts. All of them share the groups of the cluster.
@@ -38,11 +40,32 @@ public final class Services implements StateMachineFactory {
         return new ServiceMachine(services.values());
     }
 
-    /// Commands of services that this node does not host are refused while it leads.
+    @Override
+    public SortedMap<String, Integer> versions() {
+        SortedMap<String, Integer> versions = new TreeMap<>();
+        services.forEach((name, service) -> versions.put(name, service.version()));
+        return versions;
+    }
+
+    @Override
+    public String whyNotMovable() {
+        return services.values().stream()
+                .filter(service -> !service.create().state().isMovable())
+                .map(service -> "the state of " + service + " does not implement MovableState")
+                .findFirst()
+                .orElse("");
+    }
+
+    /// Commands of services or versions that this node does not host are refused while it leads.
     @Override
     public int versionOf(Bytes command) {
         try {
-            return services.containsKey(ServiceRequest.serviceOf(command)) ? 1 : UNKNOWN_VERSION;
+            Service<?, ?, ?> service = services.get(ServiceRequest.serviceOf(command));
+            int version = ServiceRequest.versionOf(command);
+            if (service == null || version > service.version()) {
+                return UNKNOWN_VERSION;
+            }
+            return version == ServiceRequest.UNVERSIONED ? ClusterVersion.V1 : ClusterVersion.V4;
         } catch (MalformedBytes _) {
             return UNKNOWN_VERSION;
         }

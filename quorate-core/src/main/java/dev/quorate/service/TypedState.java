@@ -1,8 +1,11 @@
 package dev.quorate.service;
 
+import dev.quorate.api.NotYet;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import java.util.Collection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A [ServiceState] behind bytes.
@@ -11,43 +14,72 @@ import org.jspecify.annotations.Nullable;
 record TypedState<
         C, Q extends @Nullable Object, A extends @Nullable Object, S extends @Nullable Object>(
         String name, ServiceState<C, Q, A, S> state, Service.Codecs<C, Q, A, S> codecs) {
+    /// Stops the replica at data of a newer version, which it would misread.
+    ///
+    /// @param what has that version, for the message
+    void requireVersion(int needed, String what) {
+        int own = Math.max(codecs.command().version(), codecs.query().version());
+        if (needed > own) {
+            throw new UnknownCommand(
+                    "%s needs version %d of service %s, and this node has version %d"
+                            .formatted(what, needed, name, own));
+        }
+    }
+
     /// Applies a command.
     ///
+    /// @param version the one that the entry names
+    /// @param failed receives an exception after which the state may have changed
     /// @throws UnknownCommand if it cannot be decoded
-    ServiceAnswer apply(ServiceRequest request, long index, long stampMicros) {
+    ServiceAnswer apply(
+            ServiceRequest request,
+            int version,
+            long index,
+            long stampMicros,
+            Consumer<RuntimeException> failed) {
+        requireVersion(version, "the command");
+        boolean isLegacy = version == ServiceRequest.UNVERSIONED;
         C command;
         try {
-            command = codecs.command().decode(request.payload());
+            command =
+                    (isLegacy ? codecs.command().legacy() : codecs.command())
+                            .decode(request.payload());
         } catch (IllegalArgumentException malformed) {
             // another version of the program has written it: an answer would let replicas differ
             throw new UnknownCommand(
                     "a command of service %s in entry %d cannot be decoded: %s"
                             .formatted(name, index, malformed.getMessage()));
         }
-        return answer(() ->
-                state.apply(new ServiceCommand<>(request.key(), command, index, stampMicros)));
+        try {
+            A answer =
+                    state.apply(new ServiceCommand<>(request.key(), command, index, stampMicros));
+            return new ServiceAnswer.Value(
+                    (isLegacy ? codecs.answer().legacy() : codecs.answer()).encode(answer));
+        } catch (CommandRefused refused) {
+            return new ServiceAnswer.Refused(String.valueOf(refused.getMessage()));
+        } catch (RuntimeException failure) {
+            if (failure instanceof UnknownCommand || (isLegacy && failure instanceof NotYet)) {
+                throw failure;
+            }
+            failed.accept(failure);
+            return ServiceAnswer.Refused.failure(name, failure);
+        }
     }
 
     /// Answers a query.
     ///
-    /// @throws dev.quorate.api.NotYet if it must wait
-    ServiceAnswer query(ServiceRequest request) {
-        return answer(() -> state.query(request.key(), codecs.query().decode(request.payload())));
-    }
-
-    private interface Answering<A extends @Nullable Object> {
-        A get();
-    }
-
-    private ServiceAnswer answer(Answering<A> answering) {
+    /// @throws NotYet if it must wait
+    ServiceAnswer query(ServiceRequest request, int version) {
+        requireVersion(version, "the query");
         try {
-            return new ServiceAnswer.Value(codecs.answer().encode(answering.get()));
+            A answer = state.query(request.key(), codecs.query().decode(request.payload()));
+            return new ServiceAnswer.Value(codecs.answer().encode(answer));
         } catch (CommandRefused refused) {
             return new ServiceAnswer.Refused(String.valueOf(refused.getMessage()));
-        } catch (UnknownCommand | dev.quorate.api.NotYet control) {
+        } catch (UnknownCommand | NotYet control) {
             throw control;
         } catch (RuntimeException failure) {
-            return new ServiceAnswer.Refused("the service " + name + " threw " + failure);
+            return ServiceAnswer.Refused.failure(name, failure);
         }
     }
 
@@ -79,6 +111,25 @@ record TypedState<
 
     Bytes save(String key) {
         return codecs.state().encode(movable().save(key));
+    }
+
+    /// The state of a key for another group.
+    ///
+    /// @param isLegacy whether nodes of older releases may load it
+    /// @throws UnloadableState if that group could not decode it
+    Bytes export(String key, boolean isLegacy) {
+        try {
+            Bytes saved =
+                    (isLegacy ? codecs.state().legacy() : codecs.state())
+                            .encode(movable().save(key));
+            var _ = codecs.state().decode(saved);
+            return saved;
+        } catch (RuntimeException | StackOverflowError failure) {
+            throw new UnloadableState(
+                    "a key of service %s in %s does not load"
+                            .formatted(name, ServiceShards.of(key)),
+                    failure);
+        }
     }
 
     void add(Bytes saved) {

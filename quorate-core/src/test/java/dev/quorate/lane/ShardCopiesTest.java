@@ -94,7 +94,8 @@ class ShardCopiesTest {
 
     private boolean copyOne() {
         pieces++;
-        ShardCopied next = copies.next(new CopyShard(G1, V, 1, pieces, PIECE_BYTES, true), source);
+        ShardCopied next =
+                copies.next(new CopyShard(G1, V, 1, pieces, PIECE_BYTES, true, null), source);
         ShardChange load = new ShardChange.Load(V, 1, 1, pieces, next.piece(), next.results());
         assertThat(load.encode().length()).isLessThan(2 * PIECE_BYTES);
         onTarget(load);

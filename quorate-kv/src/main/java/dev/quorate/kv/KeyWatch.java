@@ -11,9 +11,12 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
-/// Watches keys of the key–value store, in the program that runs a node.
+/// Watches keys of the key–value store, in the program that runs a node. From cluster version 4 on
+/// a watch follows its key to other groups.
 public final class KeyWatch {
     private KeyWatch() {}
 
@@ -53,12 +56,28 @@ public final class KeyWatch {
             Cluster cluster, byte[] key, Watch.Position after, Consumer<KeyChange> consumer) {
         VShardId vshard = KeySlot.vshardOf(key);
         Bytes watched = Bytes.copyOf(key);
+        LongFunction<Bytes> inLog = index -> QueryCodec.encode(new KvQuery.Changes(watched, index));
+        if (watched.isEmpty()) { // stands for all keys of the group
+            return Watch.start(
+                    Watch.source(cluster.shards(), vshard, inLog),
+                    after,
+                    change -> consumer.accept(KeyChange.of(change)));
+        }
+        AtomicBoolean wasRemoved = new AtomicBoolean();
         return Watch.start(
-                Watch.source(
-                        cluster.shards(),
+                Watch.following(
+                        cluster,
                         vshard,
-                        index -> QueryCodec.encode(new KvQuery.Changes(watched, index))),
+                        inLog,
+                        request -> QueryCodec.encode(new KvQuery.Follow(watched, request))),
                 after,
-                change -> consumer.accept(KeyChange.of(change)));
+                encoded -> {
+                    KeyChange change = KeyChange.of(encoded);
+                    boolean isRemoval = change.kind() == KeyChange.Kind.REMOVED;
+                    // a key that expires during the hand-over of its vShard does so in both groups
+                    if (!wasRemoved.getAndSet(isRemoval) || !isRemoval) {
+                        consumer.accept(change);
+                    }
+                });
     }
 }

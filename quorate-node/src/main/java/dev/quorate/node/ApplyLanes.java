@@ -21,14 +21,17 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /// The lanes that own the state machines. A group stays on the same lane.
 final class ApplyLanes {
-    private final List<LaneWorker<ForStateMachine>> workers = new ArrayList<>();
+    private final List<StateMachineWorker> workers = new ArrayList<>();
     private final List<Lane<ForStateMachine>> lanes = new ArrayList<>();
 
     private final Map<GroupId, Long> workedNanos = new ConcurrentHashMap<>();
 
     private final StoredSizes sizes;
 
-    private ApplyLanes(StoredSizes sizes) {
+    private final StateMachineFactory factory;
+
+    private ApplyLanes(StateMachineFactory factory, StoredSizes sizes) {
+        this.factory = factory;
         this.sizes = sizes;
     }
 
@@ -43,7 +46,7 @@ final class ApplyLanes {
             int lanes,
             Duration flushEvery,
             Completions completions) {
-        ApplyLanes all = new ApplyLanes(new StoredSizes(factory, lanes));
+        ApplyLanes all = new ApplyLanes(factory, new StoredSizes(factory, lanes));
         LaneLog log = LaneLogger.of(StateMachineWorker.class);
         long everyNanos = flushEvery.toNanos();
         // nodes that start together should not flush together
@@ -94,6 +97,13 @@ final class ApplyLanes {
     /// How long the state machine of each group has worked. Any thread.
     Map<GroupId, Long> workedNanos() {
         return workedNanos;
+    }
+
+    /// Why the machines can never give vShards away; empty if they may. Any thread.
+    String whyNotMovable() {
+        return workers.stream().anyMatch(StateMachineWorker::hasUnshardedMachine)
+                ? "the state machine does not implement ShardedStateMachine"
+                : factory.whyNotMovable();
     }
 
     /// Queues an effect on its group's lane.

@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
 /// A [Watch] cannot continue, because the next changes are not kept any more: the client was away
-/// or slow for too long, or the key has moved to another group. Read the state, and watch from
-/// there.
+/// or slow for too long, or the key has moved before cluster version 4. Read the state, and watch
+/// from there.
 public final class CompactedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

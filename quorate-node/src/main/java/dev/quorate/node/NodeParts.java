@@ -75,6 +75,7 @@ final class NodeParts {
     private final Reactor reactor;
     private final RequestGateway gateway;
     private final Membership membership;
+    private final ServiceUpgrade serviceUpgrade;
     private final @Nullable ClusterSecurity security;
     private final Subsystems subsystems;
     private volatile boolean started;
@@ -123,12 +124,17 @@ final class NodeParts {
         register("transfers", snapshots::close, "snapshots");
         SavedStates states = start.openStates(begun);
         ReplacedStateFiles replaced = new ReplacedStateFiles(directory);
-        register(
-                "states",
-                () -> {
-                    replaced.close();
-                    states.close();
-                });
+        subsystems.started(
+                Subsystem.of(
+                                "states",
+                                List.of(),
+                                STOP_WAIT,
+                                () -> {
+                                    replaced.close();
+                                    states.close();
+                                })
+                        // the node must become ready, so that a command can remove the cause
+                        .troubledBy(() -> health.ready().isDone() ? states.files().trouble() : ""));
         machines = start.machines(begun, factory, snapshots, states.files(), replaced, mailbox);
         subsystems.started(
                 Subsystem.of("machines", List.of("transfers", "states"), STOP_WAIT, machines::close)
@@ -211,7 +217,21 @@ final class NodeParts {
         subsystems.started(
                 Subsystem.of("registration", List.of("reactor"), STOP_WAIT, registration::close)
                         .troubledBy(registration::trouble));
+        serviceUpgrade = startServiceUpgrade(factory);
         started = true;
+    }
+
+    private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {
+        ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory);
+        upgrade.start();
+        subsystems.started(
+                Subsystem.of("services", List.of("reactor"), STOP_WAIT, upgrade::close)
+                        .troubledBy(upgrade::trouble));
+        return upgrade;
+    }
+
+    ServiceUpgrade serviceUpgrade() {
+        return serviceUpgrade;
     }
 
     private void register(String name, Runnable stop, String... needs) {
@@ -471,6 +491,11 @@ final class NodeParts {
             }
         }
         return peers;
+    }
+
+    /// Why no group can give vShards away; empty if they may.
+    String whyNotMovable() {
+        return machines.whyNotMovable();
     }
 
     LoadMeter loadMeter() {

@@ -236,7 +236,7 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// Moves of vShards between groups.
     public VShards vshards() {
-        return new VShards(parts.groupZero(), parts.boot());
+        return new VShards(parts.groupZero(), parts.boot(), parts::whyNotMovable);
     }
 
     /// Comparison and repair of replicas.
@@ -267,6 +267,11 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// A group, addressed directly. This method does not check that it exists: a request shows it.
     public ReplicatedGroup group(GroupId group) {
         return new ReplicatedGroup(gateway, group);
+    }
+
+    /// Holds requests back until every node has their version of a service.
+    ServiceUpgrade serviceUpgrade() {
+        return parts.serviceUpgrade();
     }
 
     /// Group 0, as applied by this node.

@@ -10,10 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The open files with the states of machines that keep no files themselves, and the thread that
 /// writes them.
 record SavedStates(StateFiles files, FileDisk disk, ExecutorService writer) {
+    private static final Logger LOG = LoggerFactory.getLogger(SavedStates.class);
+
     /// Opens the files in a directory, and deletes those of groups that are not hosted.
     ///
     /// @throws StartRefused if the directory is in use or cannot be read
@@ -23,7 +27,10 @@ record SavedStates(StateFiles files, FileDisk disk, ExecutorService writer) {
             disk = FileDisk.ofReplaceable(directory);
             ExecutorService writer =
                     Executors.newSingleThreadExecutor(Background.threads("quorate-state"));
-            return new SavedStates(StateFiles.open(disk, hosted, writer), disk, writer);
+            StateFiles files = StateFiles.open(disk, hosted, writer);
+            files.onFailure((group, cause) ->
+                    LOG.error("Save of {} failed; its log is kept", group, cause));
+            return new SavedStates(files, disk, writer);
         } catch (StorageFailure failure) {
             if (disk != null) {
                 disk.close();

@@ -1,7 +1,6 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
@@ -10,21 +9,26 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.service.Change;
 import dev.quorate.service.ChangeReport;
+import dev.quorate.service.WatchCursor;
+import dev.quorate.service.WatchCursor.Step;
+import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.GroupId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// A stream of changes: each one once, in order, without gaps. It continues on another replica
-/// after a failure, and ends only when it is closed, or when it cannot continue: then [#ended]
-/// names the reason, which is a [CompactedException] if the next changes are not kept any more.
+/// after a failure, follows its key to other groups, and ends only when it is closed, or when it
+/// cannot continue: then [#ended] names the reason, which is a [CompactedException] if the next
+/// changes are not kept any more.
 ///
 /// The consumer is called on one virtual thread. The next changes are requested when it has
 /// returned, so a slow consumer uses no memory.
@@ -35,17 +39,12 @@ public final class Watch implements AutoCloseable {
     /// Any replica may answer, but not one that has been cut off.
     private static final ReadLevel ANY = new ReadLevel.Bounded(WAIT.toNanos() / 1_000);
 
-    private static final Duration PAUSE_MIN = Duration.ofMillis(10);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
-
     private final Source source;
     private final Consumer<Change> consumer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread thread;
     private volatile Position position;
     private volatile boolean closed;
-    private Replica replica = Replica.ANY;
-    private @Nullable GroupId group;
 
     /// Which replica is asked for changes.
     public enum Replica {
@@ -80,6 +79,17 @@ public final class Watch implements AutoCloseable {
         /// Requests the changes after an index; the answer is an encoded [ChangeReport].
         CompletableFuture<Outcome> after(long index, Replica replica);
 
+        /// Whether [#follow] may be called now.
+        default boolean canFollow() {
+            return false;
+        }
+
+        /// Requests changes from a [dev.quorate.service.KeyHistory]; the answer is an encoded
+        /// [dev.quorate.service.WatchReply].
+        default CompletableFuture<Outcome> follow(WatchRequest request, Replica replica) {
+            throw new UnsupportedOperationException("this source has only one log");
+        }
+
         /// Whether requests are accepted: false once the node stops.
         boolean isOpen();
     }
@@ -91,27 +101,62 @@ public final class Watch implements AutoCloseable {
         thread = Thread.ofVirtual().name("quorate-watch").unstarted(this::run);
     }
 
-    /// Requests the changes of a shard.
+    /// Requests the changes of a shard. The watch ends when the shard moves.
     ///
     /// @param query encodes the request for the changes after an index
     public static Source source(Shards shards, VShardId vshard, LongFunction<Bytes> query) {
-        return new Source() {
-            @Override
-            public long epoch() {
-                return shards.epochOf(vshard);
-            }
+        return new ShardSource(shards, vshard, query, () -> false, _ -> Bytes.EMPTY);
+    }
 
-            @Override
-            public CompletableFuture<Outcome> after(long index, Replica replica) {
-                return shards.ask(
-                        vshard, query.apply(index), replica.level(), WAIT, replica.reach());
-            }
+    /// Like [#source], but from cluster version 4 on the watch continues when the shard moves.
+    ///
+    /// @param follow encodes the query for a [dev.quorate.service.KeyHistory]
+    public static Source following(
+            Cluster cluster,
+            VShardId vshard,
+            LongFunction<Bytes> query,
+            Function<WatchRequest, Bytes> follow) {
+        return new ShardSource(
+                cluster.shards(),
+                vshard,
+                query,
+                () -> cluster.version() >= ClusterVersion.V4,
+                follow);
+    }
 
-            @Override
-            public boolean isOpen() {
-                return shards.isOpen();
-            }
-        };
+    private record ShardSource(
+            Shards shards,
+            VShardId vshard,
+            LongFunction<Bytes> inLog,
+            BooleanSupplier follows,
+            Function<WatchRequest, Bytes> inAnyLog)
+            implements Source {
+        @Override
+        public long epoch() {
+            return shards.epochOf(vshard);
+        }
+
+        @Override
+        public CompletableFuture<Outcome> after(long index, Replica replica) {
+            return shards.ask(vshard, inLog.apply(index), replica.level(), WAIT, replica.reach());
+        }
+
+        @Override
+        public boolean canFollow() {
+            return follows.getAsBoolean();
+        }
+
+        @Override
+        public CompletableFuture<Outcome> follow(WatchRequest request, Replica replica) {
+            // a retry needs the new epoch
+            return shards.withoutRetries()
+                    .ask(vshard, inAnyLog.apply(request), replica.level(), WAIT, replica.reach());
+        }
+
+        @Override
+        public boolean isOpen() {
+            return shards.isOpen();
+        }
     }
 
     /// Starts to watch.
@@ -128,7 +173,7 @@ public final class Watch implements AutoCloseable {
         return watch;
     }
 
-    /// All changes up to this index were passed to the consumer: continue after it later.
+    /// The index of [#position]. It belongs to another log after the key has moved.
     public long index() {
         return position.index();
     }
@@ -152,16 +197,9 @@ public final class Watch implements AutoCloseable {
 
     private void run() {
         try {
-            Duration pause = PAUSE_MIN;
+            WatchCursor cursor = new WatchCursor(position.epoch(), position.index());
             while (!closed) {
-                String failure = next();
-                if (failure.isEmpty()) {
-                    pause = PAUSE_MIN;
-                } else {
-                    LockSupport.parkNanos(pause.toNanos());
-                    pause = pause.multipliedBy(2);
-                    pause = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
-                }
+                execute(cursor.next(source.epoch(), source.canFollow()), cursor);
             }
             ended.complete(null);
         } catch (InterruptedException | CancellationException _) {
@@ -175,80 +213,60 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// Passes on the next changes.
-    ///
-    /// @return why that was not possible now; empty if it was
-    private String next() throws InterruptedException {
-        requireSameEpoch();
-        CompletableFuture<Outcome> asked = source.after(position.index(), replica);
-        Outcome outcome;
+    private void execute(Step step, WatchCursor cursor) throws InterruptedException {
+        switch (step) {
+            case Step.Ask ask -> {
+                Outcome outcome = send(ask);
+                execute(cursor.replied(ask, outcome, source.epoch()), cursor);
+            }
+            case Step.Deliver changes -> deliver(changes);
+            case Step.Pause(long nanos) -> {
+                if (!source.isOpen()) {
+                    throw new RejectedException(
+                            new Rejected(
+                                    Code.STOPPING,
+                                    Retry.LATER,
+                                    /* leader= */ null,
+                                    "this node is stopping"));
+                }
+                LockSupport.parkNanos(nanos);
+            }
+            case Step.Gone(long index) -> throw new CompactedException(index);
+            case Step.Moved() -> throw CompactedException.moved();
+            case Step.Refused(Rejected refusal) -> throw new RejectedException(refusal);
+        }
+    }
+
+    private Outcome send(Step.Ask ask) throws InterruptedException {
+        WatchRequest request = ask.request();
+        position = new Position(request.epoch(), request.index());
+        Replica replica = ask.asksLeader() ? Replica.LEADER : Replica.ANY;
+        CompletableFuture<Outcome> asked =
+                ask.follows()
+                        ? source.follow(request, replica)
+                        : source.after(request.index(), replica);
         try {
-            outcome = asked.get();
+            Outcome outcome = asked.get();
+            if (outcome instanceof Rejected refusal && !source.isOpen()) {
+                throw new RejectedException(refusal);
+            }
+            return outcome;
         } catch (InterruptedException stop) {
             asked.cancel(false);
             throw stop;
         } catch (ExecutionException failure) {
-            return String.valueOf(failure.getMessage());
+            return new Unknown(String.valueOf(failure.getMessage()));
         }
-        return switch (outcome) {
-            case Applied applied -> {
-                requireSameEpoch();
-                requireSameGroup(applied);
-                pass(ChangeReport.decode(applied.result()));
-                yield "";
+    }
+
+    private void deliver(Step.Deliver next) {
+        for (Change change : next.changes()) {
+            position = new Position(next.epoch(), change.index() - 1);
+            if (closed) {
+                return;
             }
-            case Rejected(Code code, _, _, _) when code == Code.TIMEOUT -> "";
-            case Rejected rejected when rejected.retry() == Retry.NEVER || !source.isOpen() ->
-                    throw new RejectedException(rejected);
-            case Rejected rejected -> rejected.sentence();
-            case Unknown(String sentence) -> sentence;
-        };
-    }
-
-    /// Indexes of different logs are not related, so a watch cannot follow a vShard that moves.
-    private void requireSameEpoch() {
-        long epoch = source.epoch();
-        if (position.epoch() == 0) {
-            position = new Position(epoch, position.index());
-        } else if (epoch != 0 && epoch != position.epoch()) {
-            throw CompactedException.moved();
+            consumer.accept(change);
         }
-    }
-
-    /// The node may have learned of a move just after it has sent the request.
-    private void requireSameGroup(Applied applied) {
-        GroupId before = group;
-        group = applied.group();
-        if (before != null && !before.equals(applied.group())) {
-            throw CompactedException.moved();
-        }
-    }
-
-    private void pass(ChangeReport report) {
-        switch (report) {
-            case ChangeReport.Changes(var changes, long upTo) -> {
-                for (int i = 0; i < changes.size() && !closed; i++) {
-                    consumer.accept(changes.get(i));
-                    @Nullable Change following = i + 1 < changes.size() ? changes.get(i + 1) : null;
-                    if (following != null && following.index() > changes.get(i).index()) {
-                        reached(changes.get(i).index());
-                    }
-                }
-                if (!closed) {
-                    reached(upTo);
-                }
-                replica = Replica.ANY;
-            }
-            case ChangeReport.Compacted(long begins) -> {
-                if (replica == Replica.LEADER) {
-                    throw new CompactedException(begins);
-                }
-                replica = Replica.LEADER;
-            }
-        }
-    }
-
-    private void reached(long index) {
-        position = new Position(position.epoch(), index);
+        position = new Position(next.epoch(), next.upTo());
     }
 }

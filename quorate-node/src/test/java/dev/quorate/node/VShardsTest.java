@@ -47,6 +47,11 @@ class VShardsTest {
             assertThat(vshards.await(V, Duration.ofMinutes(1))).isTrue();
             assertThat(vshards.moves()).isEmpty();
             assertThat(vshards.groupOf(V)).isEqualTo(owner);
+            assertThatThrownBy(() -> vshards.split(owner))
+                    .hasMessageContaining("does not implement ShardedStateMachine");
+            assertThatThrownBy(() -> vshards.merge(owner, other))
+                    .hasMessageContaining("cannot be merged");
+            vshards.merge(other, owner); // it has no vShards
         }
     }
 
@@ -84,7 +89,7 @@ class VShardsTest {
 
     @Test
     void splitsAtTheSameTimeCreateOneGroupEach() throws Exception {
-        try (Quorate node = Quorate.startSingle(directory, group -> new Registers());
+        try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE));
                 ExecutorService operators = Executors.newCachedThreadPool()) {
             GroupId owner = node.vshards().groupOf(V);
             CyclicBarrier start = new CyclicBarrier(4);

@@ -7,9 +7,12 @@ import dev.quorate.lane.StateStore;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import java.util.Collection;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A [StateStore] on a disk: one file per group, in the format of snapshots
@@ -24,7 +27,8 @@ public final class StateFiles implements StateStore {
     // groups with a running save, and its number: a deletion removes the entry
     private final TreeMap<GroupId, Long> saving = new TreeMap<>();
     private long saves;
-    private volatile String trouble = "";
+    private final ConcurrentSkipListMap<GroupId, String> troubles = new ConcurrentSkipListMap<>();
+    private volatile BiConsumer<GroupId, Throwable> failures = (_, _) -> {};
     private volatile boolean closed;
 
     private StateFiles(Disk disk, Executor background) {
@@ -114,13 +118,27 @@ public final class StateFiles implements StateStore {
         background.execute(() -> {
             try {
                 write(number, group, at, stampMicros, state);
-                trouble = "";
             } catch (RuntimeException failure) {
                 // the previous state remains, and the log keeps every entry after it
-                trouble = "the state of " + group + " cannot be saved: " + failure.getMessage();
+                failed(group, failure);
             }
         });
         return true;
+    }
+
+    /// Sets the listener for failures of background saves.
+    public void onFailure(BiConsumer<GroupId, Throwable> listener) {
+        failures = listener;
+    }
+
+    private void failed(GroupId group, RuntimeException failure) {
+        if (!(failure instanceof CancellationException)) {
+            troubles.put(
+                    group,
+                    "the state of %s cannot be saved, so its log grows: %s"
+                            .formatted(group, failure.getMessage()));
+            failures.accept(group, failure);
+        }
     }
 
     private synchronized long start(GroupId group) {
@@ -147,10 +165,11 @@ public final class StateFiles implements StateStore {
             long number, GroupId group, LogPosition at, long stampMicros, Checkpoint state) {
         String fresh = StateName.writing(group, number);
         try (state) {
+            state.verify();
             ChunkWriter writer = ChunkWriter.begin(disk, fresh, group);
             state.writeTo((bytes, from, length) -> {
                 if (closed || !isCurrent(group, number)) {
-                    throw new IllegalStateException("saving was cancelled");
+                    throw new CancellationException("saving was cancelled");
                 }
                 writer.write(bytes, from, length);
             });
@@ -175,6 +194,7 @@ public final class StateFiles implements StateStore {
         disk.rename(fresh, name.file());
         disk.forceNames();
         StateName old = files.put(name.group(), name);
+        troubles.remove(name.group());
         if (old != null && !old.equals(name)) {
             disk.delete(old.file());
         }
@@ -190,6 +210,7 @@ public final class StateFiles implements StateStore {
     @Override
     public synchronized void delete(GroupId group) {
         saving.remove(group);
+        troubles.remove(group);
         StateName name = files.remove(group);
         if (name != null) {
             disk.delete(name.file());
@@ -199,7 +220,13 @@ public final class StateFiles implements StateStore {
 
     @Override
     public String trouble() {
-        return trouble;
+        Map.Entry<GroupId, String> first = troubles.firstEntry();
+        return first == null ? "" : first.getValue();
+    }
+
+    @Override
+    public boolean hasFailed(GroupId group) {
+        return troubles.containsKey(group);
     }
 
     /// Cancels running saves and refuses new ones. The caller waits for the background threads.

@@ -9,7 +9,7 @@ import dev.quorate.types.MalformedBytes;
 /// A change of a key.
 ///
 /// @param value the new value; empty if there is none
-/// @param index the log entry that made it; continue to watch after it
+/// @param index the entry that made it, in the log of the group that owned the key at that time
 /// @param stampMicros its log time
 public record KeyChange(Bytes key, Kind kind, Bytes value, long index, long stampMicros) {
     /// Largest value that is reported.

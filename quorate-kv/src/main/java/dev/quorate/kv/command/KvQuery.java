@@ -1,5 +1,6 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import java.util.List;
 
@@ -113,6 +114,10 @@ public sealed interface KvQuery {
 
     /// RANDOMKEY.
     record Random(VShardSet vshards, long seed) implements KvQuery {}
+
+    /// The next changes of a key, also those from before a move; answered by a
+    /// [dev.quorate.service.WatchReply]. Needs cluster version 4.
+    record Follow(Bytes key, WatchRequest request) implements KvQuery {}
 
     /// What has changed after a log index; answered by a [dev.quorate.service.ChangeReport], not by
     /// a [Reply].

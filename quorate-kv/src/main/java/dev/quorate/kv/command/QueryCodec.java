@@ -10,6 +10,7 @@ import dev.quorate.kv.command.KvQuery.HashForm;
 import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
+import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -39,6 +40,7 @@ public final class QueryCodec {
     private static final int MESSAGES = 18;
     private static final int EVENTS = 19;
     private static final int COUNT = 20;
+    private static final int FOLLOW = 21;
 
     /// In the order of their encoded numbers: append only.
     private static final List<Form> FORMS =
@@ -91,6 +93,8 @@ public final class QueryCodec {
                     out.u8(RANDOM).bytes(vshards.bits()).i64(seed);
             case KvQuery.Messages(long after) -> out.u8(MESSAGES).i64(after);
             case KvQuery.Events(long after) -> out.u8(EVENTS).i64(after);
+            case KvQuery.Follow(Bytes key, WatchRequest request) ->
+                    request.write(out.u8(FOLLOW).bytes(key));
             case KvQuery.Changes(Bytes key, long after) -> out.u8(CHANGES).bytes(key).i64(after);
         }
         return out.finish();
@@ -137,6 +141,7 @@ public final class QueryCodec {
                     case RANDOM -> new KvQuery.Random(vshards(in), in.i64());
                     case MESSAGES -> new KvQuery.Messages(in.i64());
                     case EVENTS -> new KvQuery.Events(in.i64());
+                    case FOLLOW -> new KvQuery.Follow(in.bytes(), WatchRequest.read(in));
                     case CHANGES -> new KvQuery.Changes(in.bytes(), in.i64());
                     default -> throw new MalformedBytes("query with opcode " + opcode);
                 };

@@ -1,12 +1,16 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.kv.command.KeyChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.PublishedMessage;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.service.Change;
 import dev.quorate.service.ChangeHistory;
+import dev.quorate.service.KeyHistory;
+import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -19,7 +23,8 @@ final class KeyChanges {
     /// Small, because a node may have a thousand groups.
     private static final int BYTES_MAX = 64 << 10;
 
-    private Recent changes = new Recent(0, BYTES_MAX);
+    private KeyHistory history = new KeyHistory(0, BYTES_MAX);
+    private Recent changes = new Recent(history.recent());
     private Recent events = new Recent(0, BYTES_MAX);
     private Recent messages = new Recent(0, ChangeHistory.BYTES_MAX);
     private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
@@ -35,7 +40,11 @@ final class KeyChanges {
         private final ChangeHistory history;
 
         Recent(long appliedIndex, int bytesMax) {
-            history = new ChangeHistory(appliedIndex, bytesMax);
+            this(new ChangeHistory(appliedIndex, bytesMax));
+        }
+
+        Recent(ChangeHistory history) {
+            this.history = history;
         }
 
         void truncate(int size) {
@@ -54,7 +63,8 @@ final class KeyChanges {
 
     /// Starts again: the changes up to an index are not known.
     void begin(long appliedIndex) {
-        changes = new Recent(appliedIndex, BYTES_MAX);
+        history = new KeyHistory(appliedIndex, BYTES_MAX);
+        changes = new Recent(history.recent());
         events = new Recent(appliedIndex, BYTES_MAX);
         messages = new Recent(appliedIndex, ChangeHistory.BYTES_MAX);
     }
@@ -102,6 +112,21 @@ final class KeyChanges {
                 (caused.isEmpty() ? KeyEvent.DEL : caused.getFirst()).ofRemoval());
     }
 
+    /// The present entry removes keys of a vShard that another group owns.
+    void removed(VShardId vshard) {
+        history.removed(vshard, index);
+    }
+
+    /// Starts to send the changes of a vShard to its next owner.
+    KeyHistory.Export export(VShardId vshard, ShardedStateMachine.Move move) {
+        return history.export(vshard, move);
+    }
+
+    /// The present entry carries a part of another group's [#export].
+    void receive(Bytes part) {
+        history.receive(part, index);
+    }
+
     private void add(Bytes key, Bytes content, List<KeyEvent> caused) {
         changes.unwritten.add(new Change(index, stampMicros, key, content));
         if (!caused.isEmpty()) {
@@ -132,6 +157,8 @@ final class KeyChanges {
         return switch (query) {
             case KvQuery.Changes(Bytes key, long after) ->
                     changes.history.after(after, key.isEmpty() ? null : key, applied).encode();
+            case KvQuery.Follow(Bytes key, WatchRequest request) ->
+                    history.next(key, request, applied).encode();
             case KvQuery.Events(long after) -> events.history.after(after, null, applied).encode();
             case KvQuery.Messages(long after) ->
                     messages.history.after(after, null, applied).encode();

@@ -1,11 +1,14 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.ShardedStateMachine.Piece;
 import dev.quorate.kv.engine.Engine;
+import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,11 +16,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the rows of a vShard to another group: first all in order, then those that were written
 /// meanwhile. One lane owns it.
 final class KeyCopy implements Copy, RowObserver {
     private static final int ROWS_MAX = 10_000;
+
+    /// In place of the name of a row: the value has changes for watches.
+    private static final Bytes CHANGES = Bytes.EMPTY;
 
     /// Memory for the names of changed rows; beyond it they are sent first, and writers are paused.
     private static final long CHANGED_BYTES_MAX = 8 << 20;
@@ -32,6 +39,8 @@ final class KeyCopy implements Copy, RowObserver {
     private final Engine engine;
     private final Rows rows;
     private final Keyspace keys;
+    private final KeyChanges history;
+    private KeyHistory.@Nullable Export export;
     private final Set<Bytes> changed = new LinkedHashSet<>();
 
     // the kind of rows that is being read, and the first row that was not; all were read at the end
@@ -42,13 +51,19 @@ final class KeyCopy implements Copy, RowObserver {
     private long goalBytes = Long.MAX_VALUE;
     private int slowPieces;
 
-    KeyCopy(VShardId vshard, Engine engine, Rows rows, Keyspace keys) {
+    KeyCopy(VShardId vshard, Engine engine, Rows rows, Keyspace keys, KeyChanges history) {
+        this.history = history;
         this.vshard = vshard;
         this.engine = engine;
         this.rows = rows;
         this.keys = keys;
         next = start(0);
         keys.observe(this);
+    }
+
+    @Override
+    public void belongsTo(ShardedStateMachine.Move move) {
+        export = move.clusterVersion() < ClusterVersion.V4 ? null : history.export(vshard, move);
     }
 
     private Bytes start(int ofKind) {
@@ -104,7 +119,12 @@ final class KeyCopy implements Copy, RowObserver {
         } else {
             slowPieces++;
         }
-        return new Piece(out.finish(), isRead() && changed.isEmpty());
+        boolean isLast = isRead() && changed.isEmpty();
+        Bytes part = export == null ? Bytes.EMPTY : export.next(isLast);
+        if (!part.isEmpty()) {
+            out.bytes(CHANGES).u8(1).bytes(part);
+        }
+        return new Piece(out.finish(), isLast);
     }
 
     /// Reads rows of one kind.
@@ -133,11 +153,16 @@ final class KeyCopy implements Copy, RowObserver {
     }
 
     /// Stores the rows of a piece.
-    static void load(Bytes piece, Keyspace into) {
+    static void load(Bytes piece, Keyspace into, KeyChanges history) {
         BytesReader in = new BytesReader(piece);
         while (in.hasMore()) {
             Bytes suffix = in.bytes();
-            into.load(suffix, in.u8() == 0 ? null : in.bytes());
+            Bytes value = in.u8() == 0 ? null : in.bytes();
+            if (suffix.equals(CHANGES) && value != null) {
+                history.receive(value);
+            } else {
+                into.load(suffix, value);
+            }
         }
     }
 

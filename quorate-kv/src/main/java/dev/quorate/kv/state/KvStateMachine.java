@@ -168,7 +168,7 @@ public final class KvStateMachine implements ShardedStateMachine {
         keys.work().begin(Work.STEPS_MAX);
         Bytes result = Bytes.EMPTY;
         if (ShardRows.isCommand(command.command())) {
-            result = ShardRows.execute(command.command(), keys, sweepMax);
+            result = ShardRows.execute(command.command(), keys, changes, sweepMax);
         } else if (!command.command().isEmpty()) {
             result = ReplyCodec.encode(execute(command));
         }
@@ -267,7 +267,7 @@ public final class KvStateMachine implements ShardedStateMachine {
 
     @Override
     public Copy copy(VShardId vshard) {
-        return new KeyCopy(vshard, engine, generations.current(), keys);
+        return new KeyCopy(vshard, engine, generations.current(), keys, changes);
     }
 
     @Override

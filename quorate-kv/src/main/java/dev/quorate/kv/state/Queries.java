@@ -94,7 +94,7 @@ final class Queries {
             case KvQuery.Page page -> pages.page(page, logMicros);
             case KvQuery.Random(VShardSet vshards, long seed) ->
                     pages.random(vshards, seed, logMicros);
-            case KvQuery.Changes _, KvQuery.Messages _, KvQuery.Events _ ->
+            case KvQuery.Changes _, KvQuery.Follow _, KvQuery.Messages _, KvQuery.Events _ ->
                     throw new IllegalStateException("changes are answered from the history");
         };
     }

@@ -46,13 +46,15 @@ final class ShardRows {
     /// Executes one of these commands.
     ///
     /// @param removedMax rows that one command removes
-    static Bytes execute(Bytes command, Keyspace keys, int removedMax) {
+    static Bytes execute(Bytes command, Keyspace keys, KeyChanges changes, int removedMax) {
         BytesReader in = new BytesReader(command);
         in.u8();
         if (in.u8() == REMOVE) {
-            return keys.removeShard(new VShardId(in.i32()), removedMax) ? MORE : Bytes.EMPTY;
+            VShardId vshard = new VShardId(in.i32());
+            changes.removed(vshard);
+            return keys.removeShard(vshard, removedMax) ? MORE : Bytes.EMPTY;
         }
-        KeyCopy.load(in.bytes(), keys);
+        KeyCopy.load(in.bytes(), keys, changes);
         for (int left = in.count(8); left > 0; left--) {
             keys.remember(in.bytes(), in.bytes());
         }
@@ -109,6 +111,7 @@ final class ShardRows {
             case KvQuery.Fingerprint q -> ofFirst(q.keys());
             case KvQuery.Page q -> all(q.vshards());
             case KvQuery.Random q -> all(q.vshards());
+            case KvQuery.Follow q -> of(q.key());
             // an empty key stands for all keys of the group
             case KvQuery.Changes q -> q.key().isEmpty() ? List.of() : of(q.key());
             case KvQuery.Call q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));

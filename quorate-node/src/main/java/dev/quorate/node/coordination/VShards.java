@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,18 @@ public final class VShards {
     private final MetadataClient metadata;
     private final SecureRandom random = new SecureRandom();
 
-    /// Used by [dev.quorate.node.Quorate].
+    private final Supplier<String> whyNotMovable;
+
+    /// For state machines that can give vShards away.
     public VShards(GroupZero zero, NodeBoot self) {
+        this(zero, self, () -> "");
+    }
+
+    /// Used by [dev.quorate.node.Quorate].
+    ///
+    /// @param whyNotMovable see [dev.quorate.api.StateMachineFactory#whyNotMovable]
+    public VShards(GroupZero zero, NodeBoot self, Supplier<String> whyNotMovable) {
+        this.whyNotMovable = whyNotMovable;
         metadata = new MetadataClient(zero, self);
     }
 
@@ -182,7 +193,10 @@ public final class VShards {
 
     /// Starts to merge a group into another one: all its vShards move there, and then it is
     /// removed. Cancelling one of the moves abandons the merge.
+    ///
+    /// @throws IllegalArgumentException if it has vShards that cannot move
     public void merge(GroupId group, GroupId into) {
+        requireMovable(group, "merged");
         String cause = "an operator has merged the groups";
         metadata.commit(GroupMerges.beginning(metadata.view(), group, into, cause));
     }
@@ -200,9 +214,20 @@ public final class VShards {
     /// Splits a group: creates a new one, and starts to move every second vShard there.
     ///
     /// @return the new group
-    /// @throws IllegalArgumentException if the group has fewer than two vShards that stay
+    /// @throws IllegalArgumentException if the group has fewer than two vShards that stay, or if
+    ///   they cannot move
     public GroupId split(GroupId group) {
+        requireMovable(group, "split");
         return create(group, view -> everySecond(group, view), BY_REQUEST);
+    }
+
+    private void requireMovable(GroupId group, String action) {
+        String why = whyNotMovable.get();
+        if (!why.isEmpty() && !metadata.view().routing().vshardsOf(group).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "%s cannot be %s, because its vShards cannot move: %s"
+                            .formatted(group, action, why));
+        }
     }
 
     private static List<VShardId> everySecond(GroupId group, MetadataView view) {

@@ -1,4 +1,4 @@
-package dev.quorate.node;
+package dev.quorate.node.json;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -33,6 +33,7 @@ final class JsonDigest {
                     member = 0;
                 }
                 case '"' -> member = Hash64.of(member, string());
+                case ' ', '\t', '\n', '\r' -> {} // see Ordering
                 default -> member = Hash64.of(member, next);
             }
         }

@@ -1,0 +1,138 @@
+package dev.quorate.service;
+
+import dev.quorate.api.ShardedStateMachine.Move;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.VShardId;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of one service in a vShard that is being copied. Sends each key once, and again when it
+/// has changed.
+final class ServiceCopy {
+    // kinds of the records in a piece; the last two need cluster version 4
+    private static final int ABSENT = 0;
+    private static final int PRESENT = 1;
+    private static final int VERSION = 2;
+    private static final int CHANGES = 3;
+
+    private final HostedService service;
+    private final VShardId vshard;
+    private final LinkedHashSet<String> waiting;
+
+    /// Hash of the state that was sent, for keys that had no command since.
+    private final Map<String, Long> sent = new LinkedHashMap<>();
+
+    private final int initialKeys;
+    private boolean isAnyChanged;
+    private long written;
+    private int sentVersion = ServiceRequest.UNVERSIONED;
+    private boolean isLegacy;
+    private KeyHistory.@Nullable Export changes;
+
+    ServiceCopy(HostedService service, VShardId vshard) {
+        this.service = service;
+        this.vshard = vshard;
+        waiting = new LinkedHashSet<>(service.keyIndex().keys(vshard));
+        initialKeys = waiting.size();
+    }
+
+    void belongsTo(Move move) {
+        isLegacy = move.clusterVersion() < ClusterVersion.V4;
+        changes = isLegacy ? null : service.exportChanges(vshard, move);
+    }
+
+    /// A key of the vShard has changed.
+    void changed(String key) {
+        waiting.add(key);
+        sent.remove(key);
+    }
+
+    /// Any key may have changed. Those that were sent are compared once all others are sent.
+    void changedAny() {
+        isAnyChanged = true;
+    }
+
+    /// Keys that were sent beyond twice the initial number.
+    long excess() {
+        return written - 2L * initialKeys;
+    }
+
+    /// Appends keys until the piece is full.
+    ///
+    /// @return whether none is left
+    boolean writeKeys(BytesWriter out, int bytesMax) {
+        writeWaiting(out, bytesMax);
+        if (waiting.isEmpty() && isAnyChanged) {
+            isAnyChanged = false;
+            waiting.addAll(sent.keySet());
+            waiting.addAll(service.keyIndex().keys(vshard));
+            writeWaiting(out, bytesMax);
+        }
+        return waiting.isEmpty();
+    }
+
+    private void writeWaiting(BytesWriter out, int bytesMax) {
+        if (waiting.isEmpty() || out.length() >= bytesMax) {
+            return;
+        }
+        if (service.version() > sentVersion) {
+            sentVersion = service.version();
+            head(out, "", VERSION).i32(sentVersion);
+        }
+        Collection<String> existing = service.keyIndex().existing(vshard);
+        do {
+            String key = waiting.removeFirst();
+            if (existing.contains(key)) {
+                writeIfChanged(key, out);
+            } else {
+                sent.remove(key);
+                head(out, key, ABSENT);
+                written++;
+            }
+        } while (!waiting.isEmpty() && out.length() < bytesMax);
+    }
+
+    private void writeIfChanged(String key, BytesWriter out) {
+        Bytes saved = service.state().export(key, isLegacy);
+        long hash = Hash64.of(saved);
+        Long before = sent.put(key, hash);
+        if (before == null || before != hash) {
+            head(out, key, PRESENT).bytes(saved);
+            written++;
+        }
+    }
+
+    /// Appends the changes that watches need.
+    void writeChanges(BytesWriter out, boolean isLast) {
+        Bytes part = changes == null ? Bytes.EMPTY : changes.next(isLast);
+        if (!part.isEmpty()) {
+            head(out, "", CHANGES).bytes(part);
+        }
+    }
+
+    private BytesWriter head(BytesWriter out, String key, int kind) {
+        return out.text(service.state().name()).text(key).u8(kind);
+    }
+
+    /// Stores a record of a piece, whose name of the service was read already.
+    static void load(BytesReader in, HostedService service, StateMachine.Command entry) {
+        String key = in.text();
+        int kind = in.u8();
+        switch (kind) {
+            case ABSENT -> service.replace(key, null);
+            case PRESENT -> service.replace(key, in.bytes());
+            case VERSION -> service.raiseVersion(in.i32(), "an arriving key");
+            case CHANGES -> service.receiveChanges(in.bytes(), entry);
+            default -> throw new UnknownCommand("a piece of a vShard has a record of kind " + kind);
+        }
+    }
+}

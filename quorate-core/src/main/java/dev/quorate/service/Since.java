@@ -1,0 +1,26 @@
+package dev.quorate.service;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// The version of a service that has added a class, a component or an enum constant to its commands
+/// or queries. A request that uses the addition waits until every node has that version. A
+/// component is unused while it is null, 0, false or an empty `Optional`, as it is in older log
+/// entries.
+///
+/// ```java
+/// record Pay(long amount, @Since(2) long fee) implements Payment {}
+/// ```
+///
+/// The highest number is the version of the service, which must never fall. The JSON codec reads
+/// this annotation; other codecs override [Codec#version] and [Codec#versionOf].
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.FIELD, ElementType.METHOD})
+public @interface Since {
+    /// The version; a service begins with 1.
+    int value();
+}

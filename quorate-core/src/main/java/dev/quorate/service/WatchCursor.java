@@ -1,0 +1,139 @@
+package dev.quorate.service;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.Outcome.Applied;
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Outcome.Rejected;
+import dev.quorate.api.Outcome.Retry;
+import dev.quorate.api.Outcome.Unknown;
+import dev.quorate.types.GroupId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The position of a watch, and its decisions: what to ask which replica, and what follows from a
+/// reply. It has no thread and no clock, so the simulator runs it too.
+///
+/// The caller alternates [#next] and [#replied], and passes each the epoch that its routing table
+/// has for the watched key at that moment; 0 if it has none.
+public final class WatchCursor {
+    private static final long PAUSE_NANOS_MIN = 10_000_000;
+    private static final long PAUSE_NANOS_MAX = 1_000_000_000;
+
+    /// How long the routing table may be behind a position that no replica has confirmed. After
+    /// that the position is taken for one of another cluster.
+    private static final long BEHIND_NANOS_MAX = 60_000_000_000L;
+
+    /// What the caller does next.
+    public sealed interface Step {
+        /// Send a request, and pass its outcome to [WatchCursor#replied].
+        ///
+        /// @param follows whether to send the whole request; otherwise only its index, for a
+        ///   [ChangeReport]
+        /// @param asksLeader whether the leader must answer, and not any replica
+        record Ask(WatchRequest request, boolean follows, boolean asksLeader) implements Step {}
+
+        /// Pass changes to the consumer. They are all up to the position `epoch`, `upTo`.
+        record Deliver(List<Change> changes, long epoch, long upTo) implements Step {}
+
+        /// Wait; possibly for no time.
+        record Pause(long nanos) implements Step {}
+
+        /// End the watch: changes that it needs are gone.
+        ///
+        /// @param index the owner keeps all changes after this one
+        record Gone(long index) implements Step {}
+
+        /// End the watch: the key has moved without its changes.
+        record Moved() implements Step {}
+
+        /// End the watch: no retry can succeed.
+        record Refused(Rejected refusal) implements Step {}
+    }
+
+    private long epoch;
+    private long index;
+    private boolean asksLeader;
+    private boolean waits;
+    private long pauseNanos = PAUSE_NANOS_MIN;
+    private long behindNanos;
+
+    // the group of the last reply
+    private @Nullable GroupId group;
+
+    /// Starts after a position.
+    ///
+    /// @param epoch 0 for the present one
+    public WatchCursor(long epoch, long index) {
+        this.epoch = epoch;
+        this.index = index;
+    }
+
+    /// The first step, and the one after a [Step.Deliver] or [Step.Pause].
+    ///
+    /// @param canFollow whether all replicas answer a [WatchRequest]
+    public Step next(long ownerEpoch, boolean canFollow) {
+        epoch = epoch == 0 ? ownerEpoch : epoch;
+        if (canFollow && ownerEpoch < epoch) {
+            // an earlier owner would take the index for one of its own log
+            behindNanos += group == null ? pauseNanos : 0;
+            return behindNanos > BEHIND_NANOS_MAX ? new Step.Moved() : backOff();
+        }
+        if (!canFollow && ownerEpoch != 0 && ownerEpoch != epoch) {
+            return new Step.Moved();
+        }
+        return new Step.Ask(
+                new WatchRequest(epoch, index, ownerEpoch, waits), canFollow, asksLeader);
+    }
+
+    /// The step after a request.
+    public Step replied(Step.Ask asked, Outcome outcome, long ownerEpoch) {
+        if (ownerEpoch != asked.request().ownerEpoch()) {
+            return new Step.Pause(0); // either owner may have answered
+        }
+        return switch (outcome) {
+            case Applied applied -> answered(asked, applied);
+            case Rejected refusal when refusal.code() == Code.TIMEOUT -> {
+                waits = false; // renews the position
+                yield new Step.Pause(0);
+            }
+            // a key's group may have been merged, or be new
+            case Rejected refusal when refusal.code() == Code.NO_SUCH_GROUP && epoch > 0 ->
+                    backOff();
+            case Rejected refusal when refusal.retry() == Retry.NEVER -> new Step.Refused(refusal);
+            case Rejected _, Unknown _ -> backOff();
+        };
+    }
+
+    private Step answered(Step.Ask asked, Applied applied) {
+        if (!asked.follows() && group != null && !group.equals(applied.group())) {
+            return new Step.Moved();
+        }
+        group = applied.group();
+        pauseNanos = PAUSE_NANOS_MIN;
+        WatchReply reply =
+                asked.follows()
+                        ? WatchReply.decode(applied.result())
+                        : new WatchReply(epoch, ChangeReport.decode(applied.result()));
+        return switch (reply.report()) {
+            case ChangeReport.Changes(List<Change> changes, long upTo) -> {
+                epoch = reply.epoch();
+                index = upTo;
+                asksLeader = false;
+                waits = true;
+                yield new Step.Deliver(changes, epoch, upTo);
+            }
+            case ChangeReport.Compacted(long begins) -> {
+                // the leader may keep more than a replica that has restarted or lags
+                asksLeader = true;
+                yield asked.asksLeader() ? new Step.Gone(begins) : new Step.Pause(0);
+            }
+        };
+    }
+
+    private Step backOff() {
+        Step pause = new Step.Pause(pauseNanos);
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        waits = false;
+        return pause;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a map or collection into a class with the [Ordering] that it was written with. Without a
+/// mark it gets the class that Jackson chooses, as in all releases.
+final class OrderReader extends DelegatingDeserializer {
+    /// Attribute of the context with the bytes that are parsed; parsers skip white space.
+    static final String SOURCE = "source";
+
+    private static final long serialVersionUID = 1L;
+
+    private final Class<?> declared;
+
+    /// A map in a state of an older release, which has sorted it and did not record its class. It
+    /// is still sorted in replies.
+    static final class UnmarkedMap extends LinkedHashMap<Object, Object> {
+        private static final long serialVersionUID = 1L;
+    }
+
+    OrderReader(JsonDeserializer<?> plain, Class<?> declared) {
+        super(plain);
+        this.declared = declared;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> plain) {
+        return new OrderReader(plain, declared);
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        Object empty = null;
+        if (in instanceof UTF8StreamJsonParser
+                && in.currentToken().isStructStart()
+                && context.getAttribute(SOURCE) instanceof byte[] source) {
+            long next = in.currentTokenLocation().getByteOffset() + 1;
+            Ordering ordering = next < source.length ? Ordering.ofMark(source[(int) next]) : null;
+            empty = Map.class.isAssignableFrom(declared) ? map(ordering) : collection(ordering);
+        }
+        return declared.isInstance(empty)
+                ? deserialize(in, context, empty)
+                : super.deserialize(in, context);
+    }
+
+    private @Nullable Object map(@Nullable Ordering ordering) {
+        return switch (ordering) {
+            case null -> declared == Map.class ? new UnmarkedMap() : null;
+            case INSERTION -> new LinkedHashMap<>();
+            case ASCENDING, DESCENDING -> new TreeMap<>(ordering.comparator());
+            case NONE -> new HashMap<>();
+        };
+    }
+
+    private @Nullable Object collection(@Nullable Ordering ordering) {
+        return switch (ordering) {
+            case null -> null;
+            case INSERTION -> new LinkedHashSet<>();
+            case ASCENDING, DESCENDING ->
+                    Queue.class.isAssignableFrom(declared)
+                            ? new PriorityQueue<>(ordering.comparator())
+                            : new TreeSet<>(ordering.comparator());
+            case NONE -> null;
+        };
+    }
+}

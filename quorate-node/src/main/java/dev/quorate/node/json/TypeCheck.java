@@ -1,0 +1,248 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.service.Since;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/// Visits every type that a declared type contains, and names those whose values would not be
+/// decoded again. Parts with a reader of the application are not checked.
+final class TypeCheck {
+    private final ObjectMapper mapper;
+    private final DeserializationConfig config;
+    private final DeserializationContext readers;
+    private final String name;
+    private final Set<JavaType> seen = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+    private int version = 1;
+
+    private TypeCheck(ObjectMapper mapper, String name) {
+        this.mapper = mapper;
+        this.name = name;
+        config = mapper.getDeserializationConfig();
+        readers =
+                ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                        .createDummyInstance(config);
+    }
+
+    /// Checks a type.
+    ///
+    /// @param name what has that type, for messages
+    /// @throws IllegalArgumentException with the first type that cannot be decoded, and its path
+    static TypeCheck of(ObjectMapper mapper, JavaType type, String name) {
+        TypeCheck check = new TypeCheck(mapper, name);
+        check.visit(type, type.getRawClass().getSimpleName());
+        return check;
+    }
+
+    /// Types of which only some values are decoded to equal ones.
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /// The highest [Since] anywhere in the type.
+    int version() {
+        return version;
+    }
+
+    private void visit(JavaType type, String path) {
+        Class<?> raw = type.getRawClass();
+        if (raw == Object.class || raw == Number.class || raw == java.io.Serializable.class) {
+            warnings.add(
+                    describe(
+                            type,
+                            path,
+                            "its class is not saved, so a Long may return as an Integer and a"
+                                    + " record as a Map; declare a sealed interface"));
+            return;
+        }
+        if (raw.isPrimitive() || raw == Void.class || !seen.add(type)) {
+            return;
+        }
+        version = Math.max(version, SinceVersions.ofClass(raw));
+        try {
+            if (raw.isEnum()) {
+                for (Object constant : raw.getEnumConstants()) {
+                    version = Math.max(version, SinceVersions.ofConstant((Enum<?>) constant));
+                }
+            } else if (!raw.isAnnotationPresent(JsonDeserialize.class)) {
+                visitParts(type, path);
+            }
+        } catch (JsonMappingException failure) {
+            throw refusal(type, path, failure.getOriginalMessage());
+        }
+    }
+
+    private void visitParts(JavaType type, String path) throws JsonMappingException {
+        if (type.isContainerType() || type.isReferenceType()) {
+            if (type.isMapLikeType()) {
+                visitKey(type.getKeyType(), path + "[key]");
+            }
+            requireNaturalOrder(type, path);
+            if (type.isReferenceType() && type.getContentType().isReferenceType()) {
+                throw refusal(type, path, "both levels are written as null; use one Optional");
+            }
+            visit(type.getContentType(), type.isReferenceType() ? path : path + "[]");
+        } else if (config.findTypeDeserializer(type) != null) {
+            visitSubtypes(type, path);
+            if (type.isAbstract()) {
+                return;
+            }
+        }
+        JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+        if (writer instanceof BeanSerializerBase && !type.isAbstract()) {
+            visitProperties(type, path);
+        }
+        JsonDeserializer<?> reader = readers.findContextualValueDeserializer(type, null);
+        if (reader instanceof AbstractDeserializer) {
+            throw refusal(type, path, "its subclasses are not known; make it sealed");
+        }
+        boolean hasNoCreator =
+                reader instanceof BeanDeserializerBase bean
+                        && !bean.getValueInstantiator().canInstantiate()
+                        && !ClassUtil.isNonStaticInnerClass(type.getRawClass());
+        if (hasNoCreator || reader instanceof UnsupportedTypeDeserializer) {
+            throw refusal(
+                    type,
+                    path,
+                    "it has no constructor for JSON; use a record, or add @JsonCreator");
+        }
+        if (writer instanceof UnknownSerializer && !type.isAbstract()) {
+            throw refusal(
+                    type, path, "it has no visible properties; use a record, or add @JsonProperty");
+        }
+    }
+
+    private void requireNaturalOrder(JavaType type, String path) {
+        boolean isSorted =
+                type.isTypeOrSubTypeOf(SortedMap.class)
+                        || type.isTypeOrSubTypeOf(SortedSet.class)
+                        || type.isTypeOrSubTypeOf(PriorityQueue.class);
+        JavaType element = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
+        // a subclass may bring its own comparator
+        if (isSorted
+                && type.getRawClass().getName().startsWith("java.")
+                && element.isFinal()
+                && !element.isTypeOrSubTypeOf(Comparable.class)) {
+            throw refusal(
+                    type, path, "a comparator is not saved; implement Comparable, or save a List");
+        }
+    }
+
+    private void visitKey(JavaType key, String path) {
+        try {
+            readers.findKeyDeserializer(key, null);
+        } catch (JsonMappingException _) {
+            throw refusal(
+                    key,
+                    path,
+                    "it cannot be the key of a map; use a text, a number, an enum or a record");
+        }
+        if (key.isJavaLangObject() || key.isEnumType() || CompositeKeys.isComposite(key, config)) {
+            visit(key, path);
+        }
+    }
+
+    private void visitSubtypes(JavaType type, String path) {
+        AnnotatedClass base = config.introspectClassAnnotations(type).getClassInfo();
+        Map<String, Class<?>> byName = new HashMap<>();
+        List<NamedType> subtypes =
+                new ArrayList<>(
+                        config.getSubtypeResolver().collectAndResolveSubtypesByClass(config, base));
+        subtypes.sort(Comparator.comparing(one -> one.getType().getName()));
+        for (NamedType subtype : subtypes) {
+            Class<?> raw = subtype.getType();
+            if (!type.isTypeOrSuperTypeOf(raw)
+                    || (Modifier.isAbstract(raw.getModifiers()) && !raw.isEnum())
+                    || raw.isAnonymousClass()) {
+                continue;
+            }
+            Class<?> other = subtype.hasName() ? byName.put(subtype.getName(), raw) : null;
+            if (other != null && other != raw) {
+                throw refusal(
+                        type,
+                        path,
+                        "%s and %s have the same simple name; rename one"
+                                .formatted(other.getName(), raw.getName()));
+            }
+            visit(
+                    mapper.getTypeFactory()
+                            .constructSpecializedType(
+                                    type, raw, /* relaxedCompatibilityCheck= */ true),
+                    path + "(" + raw.getSimpleName() + ")");
+        }
+    }
+
+    private void visitProperties(JavaType type, String path) {
+        Set<String> known = new HashSet<>();
+        BeanDescription bean = config.introspect(type);
+        for (BeanPropertyDefinition property : bean.findProperties()) {
+            known.add(property.getInternalName());
+            AnnotatedMember member = property.getPrimaryMember();
+            if (property.couldDeserialize() && property.couldSerialize() && member != null) {
+                version =
+                        Math.max(
+                                version,
+                                SinceVersions.valueOf(
+                                        property.getAccessor().getAnnotation(Since.class)));
+                version =
+                        Math.max(version, SinceVersions.valueOf(member.getAnnotation(Since.class)));
+                if (!member.hasAnnotation(JsonDeserialize.class)
+                        && !member.hasAnnotation(JsonTypeInfo.class)) {
+                    visit(property.getPrimaryType(), path + "." + property.getName());
+                }
+            }
+        }
+        for (AnnotatedField field : bean.getClassInfo().fields()) {
+            if (!known.contains(field.getName())
+                    && !field.isTransient()
+                    && !field.hasAnnotation(JsonIgnore.class)) {
+                warnings.add(
+                        describe(
+                                field.getType(),
+                                path + "." + field.getName(),
+                                "the field is not saved; add @JsonProperty, or make it transient"));
+            }
+        }
+    }
+
+    private IllegalArgumentException refusal(JavaType type, String path, String why) {
+        return new IllegalArgumentException(
+                "cannot be stored as JSON: " + describe(type, path, why));
+    }
+
+    private String describe(JavaType type, String path, String why) {
+        return "%s at %s in %s: %s".formatted(type.toCanonical(), path, name, why);
+    }
+}

@@ -8,6 +8,7 @@ module dev.quorate.core {
     exports dev.quorate.api;
     exports dev.quorate.backup;
     exports dev.quorate.check;
+    exports dev.quorate.coordination;
     exports dev.quorate.core;
     exports dev.quorate.enrolment;
     exports dev.quorate.lane;

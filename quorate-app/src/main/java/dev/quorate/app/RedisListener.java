@@ -69,7 +69,10 @@ final class RedisListener implements AutoCloseable {
     }
 
     private void open() {
-        while (!quorate.awaitReady(POLL_INTERVAL) && !leadsWithoutListener()) {
+        // keys can be served before group 0 has registered this start
+        while (!quorate.awaitReady(POLL_INTERVAL)
+                && !quorate.lifecycle().serving()
+                && !leadsWithoutListener()) {
             if (isClosed() || !quorate.lifecycle().alive()) {
                 return;
             }

@@ -32,4 +32,17 @@ public sealed interface CatalogEntry extends MetadataEntry {
             this(upTo, catalog, UnknownFields.NONE);
         }
     }
+
+    /// A condition for the batch that contains it: rejected if the catalog has a change after an
+    /// index.
+    record Unchanged(long after, UnknownFields unknown) implements CatalogEntry {
+        public Unchanged {
+            GroupInfo.requireNotNegative("index", after);
+        }
+
+        /// Creates an entry without unknown fields.
+        public Unchanged(long after) {
+            this(after, UnknownFields.NONE);
+        }
+    }
 }

@@ -29,7 +29,8 @@ final class CatalogFields {
                 .number(1, history.begins())
                 .bytes(2, history.checkpoint())
                 .sequence(3, entries)
-                .numbers(4, proposals);
+                .numbers(4, proposals)
+                .number(5, history.gap());
     }
 
     static CatalogHistory readHistory(ByteBuffer encoded) {
@@ -62,7 +63,11 @@ final class CatalogFields {
         for (int i = 0; i < proposals.length; i += 2) {
             history = history.withApplied(new RequestId(proposals[i], proposals[i + 1]));
         }
+        long gap = from.number(5);
+        if (gap < 0 || gap > begins) {
+            throw from.malformed("the last change is not before the checkpoint");
+        }
         from.requireAllKnown();
-        return history;
+        return history.withGap(gap);
     }
 }

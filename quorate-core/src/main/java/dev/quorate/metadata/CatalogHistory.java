@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogHistory {
     /// A history without changes.
     public static final CatalogHistory EMPTY =
-            new CatalogHistory(0, Bytes.EMPTY, SortedTable.empty(), SortedTable.empty(), 0);
+            new CatalogHistory(0, 0, Bytes.EMPTY, SortedTable.empty(), SortedTable.empty(), 0);
 
     /// Maximum size of the kept entries and the checkpoint, in bytes.
     public static final int BYTES_MAX = 16 << 20;
@@ -27,6 +27,8 @@ public final class CatalogHistory {
     private static final int ENTRY_BYTES = 32;
 
     private final long begins;
+    // entries between the last change that the checkpoint includes and `begins`; 0 if not known
+    private final long gap;
     private final Bytes checkpoint;
     private final SortedTable<Long, CommittedEntry> entries;
     private final SortedTable<RequestId, RequestId> proposals;
@@ -34,11 +36,13 @@ public final class CatalogHistory {
 
     private CatalogHistory(
             long begins,
+            long gap,
             Bytes checkpoint,
             SortedTable<Long, CommittedEntry> entries,
             SortedTable<RequestId, RequestId> proposals,
             long bytes) {
         this.begins = begins;
+        this.gap = gap;
         this.checkpoint = checkpoint;
         this.entries = entries;
         this.proposals = proposals;
@@ -61,6 +65,43 @@ public final class CatalogHistory {
         return entries.valuesFrom(index + 1, _ -> true);
     }
 
+    /// Whether the catalog has a change after an index. A checkpoint from before cluster version 4
+    /// counts as one.
+    public boolean hasChangedAfter(long index) {
+        return index < begins - gap || (index < Long.MAX_VALUE && !entriesAfter(index).isEmpty());
+    }
+
+    long gap() {
+        return gap;
+    }
+
+    CatalogHistory withGap(long next) {
+        return new CatalogHistory(begins, next, checkpoint, entries, proposals, bytes);
+    }
+
+    /// Index of the last change up to an index that is not before [#begins()].
+    long lastChangeUpTo(long index) {
+        List<CommittedEntry> included = entries.valuesFrom(0L, entry -> entry.index() <= index);
+        return included.isEmpty() ? begins - gap : included.getLast().index();
+    }
+
+    /// An entry as it is kept: without its conditions, which were checked and are no changes.
+    static MetadataEntry withoutConditions(MetadataEntry entry) {
+        return switch (entry) {
+            case CatalogEntry.Once once ->
+                    new CatalogEntry.Once(
+                            once.id(), withoutConditions(once.entry()), once.unknown());
+            case MetadataEntry.Batch batch ->
+                    new MetadataEntry.Batch(
+                            batch.entries().stream()
+                                    .filter(child -> !(child instanceof CatalogEntry.Unchanged))
+                                    .map(CatalogHistory::withoutConditions)
+                                    .toList(),
+                            batch.unknown());
+            case MetadataEntry other -> other;
+        };
+    }
+
     /// The proposals that were applied and have not expired.
     List<RequestId> proposals() {
         return proposals.values();
@@ -81,7 +122,7 @@ public final class CatalogHistory {
     }
 
     CatalogHistory withApplied(RequestId id) {
-        return new CatalogHistory(begins, checkpoint, entries, proposals.with(id, id), bytes);
+        return new CatalogHistory(begins, gap, checkpoint, entries, proposals.with(id, id), bytes);
     }
 
     /// A history without the proposals that have expired.
@@ -92,7 +133,7 @@ public final class CatalogHistory {
                         new RequestId(0, 0), one -> one.expiresAtMicros() < nowMicros)) {
             next = next.without(old);
         }
-        return new CatalogHistory(begins, checkpoint, entries, next, bytes);
+        return new CatalogHistory(begins, gap, checkpoint, entries, next, bytes);
     }
 
     /// A history with one more entry; null if there is no room for it.
@@ -101,12 +142,17 @@ public final class CatalogHistory {
         return next > BYTES_MAX
                 ? null
                 : new CatalogHistory(
-                        begins, checkpoint, entries.with(entry.index(), entry), proposals, next);
+                        begins,
+                        gap,
+                        checkpoint,
+                        entries.with(entry.index(), entry),
+                        proposals,
+                        next);
     }
 
     /// A history whose entries after `index` are kept from now on.
     CatalogHistory beginningAt(long index) {
-        return new CatalogHistory(index, checkpoint, entries, proposals, bytes);
+        return new CatalogHistory(index, 0, checkpoint, entries, proposals, bytes);
     }
 
     /// Replaces the entries up to an index by a checkpoint.
@@ -125,6 +171,7 @@ public final class CatalogHistory {
         CatalogHistory next =
                 new CatalogHistory(
                         checkpoint.upTo(),
+                        0,
                         checkpoint.catalog(),
                         SortedTable.empty(),
                         history.proposals,
@@ -154,6 +201,7 @@ public final class CatalogHistory {
         return this == other
                 || (other instanceof CatalogHistory that
                         && begins == that.begins
+                        && gap == that.gap
                         && checkpoint.equals(that.checkpoint)
                         && entries.equals(that.entries)
                         && proposals.equals(that.proposals));

@@ -57,4 +57,25 @@ public sealed interface DescriptorChange extends MetadataEntry {
             this(descriptor, UnknownFields.NONE);
         }
     }
+
+    /// Begins or renews one client's attempt to drain. It refuses leases like a drain, but ends
+    /// independently of the descriptor's drain and of other attempts.
+    ///
+    /// @param attempt chosen at random by the client
+    record DrainAttempt(DescriptorTable.Drain drain, long attempt, UnknownFields unknown)
+            implements DescriptorChange {
+        /// Creates an entry without unknown fields.
+        public DrainAttempt(DescriptorTable.Drain drain, long attempt) {
+            this(drain, attempt, UnknownFields.NONE);
+        }
+    }
+
+    /// Ends a [DrainAttempt].
+    record DrainWithdrawal(DescriptorId descriptor, long attempt, UnknownFields unknown)
+            implements DescriptorChange {
+        /// Creates an entry without unknown fields.
+        public DrainWithdrawal(DescriptorId descriptor, long attempt) {
+            this(descriptor, attempt, UnknownFields.NONE);
+        }
+    }
 }

@@ -23,6 +23,9 @@ final class DescriptorFields {
                                             .toList());
             case DescriptorChange.DrainStart e ->
                     drain(to, e.descriptor(), e.upToVersion(), e.expiresAtMicros());
+            case DescriptorChange.DrainAttempt e -> attempt(to, e.drain(), e.attempt());
+            case DescriptorChange.DrainWithdrawal e ->
+                    to.message(1, descriptor(e.descriptor())).number(4, e.attempt());
             case DescriptorChange.DrainEnd e -> to.message(1, descriptor(e.descriptor()));
         };
     }
@@ -51,6 +54,12 @@ final class DescriptorFields {
                         drain.expiresAtMicros(),
                         from.unknown());
             }
+            case DESCRIPTOR_DRAIN_ATTEMPT ->
+                    new DescriptorChange.DrainAttempt(
+                            readDrain(from), from.number(4), from.unknown());
+            case DESCRIPTOR_DRAIN_WITHDRAWAL ->
+                    new DescriptorChange.DrainWithdrawal(
+                            readDescriptor(from.message(1)), from.number(4), from.unknown());
             case DESCRIPTOR_DRAIN_END -> {
                 DescriptorId descriptor = readDescriptor(from.message(1));
                 yield new DescriptorChange.DrainEnd(descriptor, from.unknown());
@@ -74,7 +83,11 @@ final class DescriptorFields {
                                     drain.expiresAtMicros())
                             .toByteArray());
         }
-        return new FieldWriter().sequence(1, leases).sequence(2, drains);
+        List<byte[]> attempts =
+                table.attempts().stream()
+                        .map(one -> attempt(new FieldWriter(), one.drain(), one.id()).toByteArray())
+                        .toList();
+        return new FieldWriter().sequence(1, leases).sequence(2, drains).sequence(3, attempts);
     }
 
     static DescriptorTable readTable(ByteBuffer encoded) {
@@ -89,8 +102,24 @@ final class DescriptorFields {
             drains.add(readDrain(drain));
             drain.requireAllKnown();
         }
+        DescriptorTable table = new DescriptorTable(leases, drains);
+        List<DescriptorTable.Attempt> attempts = new ArrayList<>();
+        for (ByteBuffer part : from.sequence(3)) {
+            FieldReader attempt = new FieldReader("drain attempt", part);
+            attempts.add(new DescriptorTable.Attempt(readDrain(attempt), attempt.number(4)));
+            attempt.requireAllKnown();
+            table = table.with(attempts.getLast());
+        }
+        if (!table.attempts().equals(attempts)) {
+            throw from.malformed("the drain attempts do not ascend");
+        }
         from.requireAllKnown();
-        return new DescriptorTable(leases, drains);
+        return table;
+    }
+
+    private static FieldWriter attempt(FieldWriter to, DescriptorTable.Drain drain, long id) {
+        return drain(to, drain.descriptor(), drain.upToVersion(), drain.expiresAtMicros())
+                .number(4, id);
     }
 
     private static FieldWriter descriptor(DescriptorId id) {

@@ -20,6 +20,13 @@ final class DescriptorRules {
             case DescriptorChange.LeaseGrant c -> grant(draft, c.lease());
             case DescriptorChange.LeaseRelease c -> release(draft, c);
             case DescriptorChange.DrainStart c -> drain(draft, c);
+            case DescriptorChange.DrainAttempt c -> attempt(draft, c);
+            case DescriptorChange.DrainWithdrawal c -> {
+                draft.descriptors =
+                        draft.descriptors.withoutAttempt(
+                                c.descriptor(), c.attempt(), draft.nowMicros);
+                yield MetadataDraft.APPLIED;
+            }
             case DescriptorChange.DrainEnd c -> {
                 draft.descriptors = draft.descriptors.withoutDrain(c.descriptor());
                 yield MetadataDraft.APPLIED;
@@ -88,17 +95,15 @@ final class DescriptorRules {
         if (time != null) {
             return time;
         }
-        DescriptorTable.Drain drain = draft.descriptors.drain(requested.descriptor());
-        if (drain == null
-                || !drain.isLive(draft.nowMicros)
-                || drain.upToVersion() < requested.version()) {
+        long drained = draft.descriptors.refusedUpTo(requested.descriptor(), draft.nowMicros);
+        if (drained < requested.version()) {
             return null;
         }
         return new Rejected(
                 DRAINING,
                 requested.descriptor()
                         + " drains up to version "
-                        + drain.upToVersion()
+                        + drained
                         + ": no lease on version "
                         + requested.version());
     }
@@ -153,6 +158,24 @@ final class DescriptorRules {
                 draft.descriptors.with(
                         new DescriptorTable.Drain(
                                 change.descriptor(), change.upToVersion(), expiresAtMicros));
+        return MetadataDraft.APPLIED;
+    }
+
+    private static MetadataOutcome attempt(
+            MetadataDraft draft, DescriptorChange.DrainAttempt change) {
+        Rejected refusal = timeRefusal(draft, change.drain().expiresAtMicros(), "a drain");
+        if (refusal != null) {
+            return refusal;
+        }
+        DescriptorTable others =
+                draft.descriptors.withoutAttempt(
+                        change.drain().descriptor(), change.attempt(), draft.nowMicros);
+        if (others.attemptCount() >= DescriptorTable.DRAINS_MAX) {
+            return new Rejected(
+                    LIMIT_REACHED, DescriptorTable.DRAINS_MAX + " drains are in progress");
+        }
+        draft.descriptors =
+                others.with(new DescriptorTable.Attempt(change.drain(), change.attempt()));
         return MetadataDraft.APPLIED;
     }
 }

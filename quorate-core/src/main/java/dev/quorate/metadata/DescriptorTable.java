@@ -21,6 +21,18 @@ public final class DescriptorTable {
 
     private final SortedTable<Key, DescriptorLease> leases;
     private final SortedTable<DescriptorId, Drain> drains;
+    private final SortedTable<AttemptKey, Attempt> attempts;
+
+    /// A drain that still waits for leases ([DescriptorChange.DrainAttempt]).
+    public record Attempt(Drain drain, long id) {}
+
+    private record AttemptKey(DescriptorId descriptor, long id) implements Comparable<AttemptKey> {
+        @Override
+        public int compareTo(AttemptKey other) {
+            int order = descriptor.compareTo(other.descriptor);
+            return order == 0 ? Long.compare(id, other.id) : order;
+        }
+    }
 
     /// Identifies a lease: a node has at most one on a descriptor.
     private record Key(DescriptorId descriptor, NodeId node) implements Comparable<Key> {
@@ -51,7 +63,10 @@ public final class DescriptorTable {
     }
 
     private DescriptorTable(
-            SortedTable<Key, DescriptorLease> leases, SortedTable<DescriptorId, Drain> drains) {
+            SortedTable<Key, DescriptorLease> leases,
+            SortedTable<DescriptorId, Drain> drains,
+            SortedTable<AttemptKey, Attempt> attempts) {
+        this.attempts = attempts;
         this.leases = leases;
         this.drains = drains;
     }
@@ -82,6 +97,7 @@ public final class DescriptorTable {
         }
         this.leases = byKey;
         this.drains = byDescriptor;
+        this.attempts = SortedTable.empty();
     }
 
     /// All leases by descriptor and node; may include expired ones.
@@ -92,6 +108,31 @@ public final class DescriptorTable {
     /// All drains by descriptor; may include expired ones.
     public List<Drain> drains() {
         return drains.values();
+    }
+
+    /// All attempts to drain, by descriptor; may include expired ones.
+    public List<Attempt> attempts() {
+        return attempts.values();
+    }
+
+    /// The highest version on which a drain or an attempt refuses leases at that log time; -1 for
+    /// none.
+    public long refusedUpTo(DescriptorId descriptor, long stampMicros) {
+        Drain drain = drain(descriptor);
+        long upTo = drain != null && drain.isLive(stampMicros) ? drain.upToVersion() : -1;
+        for (Attempt attempt :
+                attempts.valuesFrom(
+                        new AttemptKey(descriptor, Long.MIN_VALUE),
+                        one -> one.drain.descriptor().equals(descriptor))) {
+            if (attempt.drain.isLive(stampMicros)) {
+                upTo = Math.max(upTo, attempt.drain.upToVersion());
+            }
+        }
+        return upTo;
+    }
+
+    int attemptCount() {
+        return attempts.size();
     }
 
     int leaseCount() {
@@ -114,10 +155,7 @@ public final class DescriptorTable {
 
     /// Whether no node holds a lease on these versions any more, so that the object can be altered.
     public boolean isDrained(DescriptorId descriptor, long upToVersion, long stampMicros) {
-        Drain drain = drain(descriptor);
-        return drain != null
-                && drain.isLive(stampMicros)
-                && drain.upToVersion() >= upToVersion
+        return refusedUpTo(descriptor, stampMicros) >= upToVersion
                 && leasesOf(descriptor).stream()
                         .noneMatch(lease ->
                                 lease.version() <= upToVersion && lease.isLive(stampMicros));
@@ -129,31 +167,48 @@ public final class DescriptorTable {
     }
 
     DescriptorTable with(DescriptorLease lease) {
-        return new DescriptorTable(leases.with(Key.of(lease), lease), drains);
+        return new DescriptorTable(leases.with(Key.of(lease), lease), drains, attempts);
     }
 
     DescriptorTable with(Drain drain) {
-        return new DescriptorTable(leases, drains.with(drain.descriptor(), drain));
+        return new DescriptorTable(leases, drains.with(drain.descriptor(), drain), attempts);
     }
 
     DescriptorTable without(DescriptorId descriptor, NodeId node) {
-        return new DescriptorTable(leases.without(new Key(descriptor, node)), drains);
+        return new DescriptorTable(leases.without(new Key(descriptor, node)), drains, attempts);
+    }
+
+    DescriptorTable with(Attempt attempt) {
+        return new DescriptorTable(
+                leases,
+                drains,
+                attempts.with(new AttemptKey(attempt.drain.descriptor(), attempt.id), attempt));
+    }
+
+    /// A copy without one attempt, and without those that have expired.
+    DescriptorTable withoutAttempt(DescriptorId descriptor, long id, long stampMicros) {
+        return new DescriptorTable(
+                leases,
+                drains,
+                attempts.without(new AttemptKey(descriptor, id))
+                        .withoutAll(attempt -> !attempt.drain.isLive(stampMicros)));
     }
 
     DescriptorTable withoutDrain(DescriptorId descriptor) {
-        return new DescriptorTable(leases, drains.without(descriptor));
+        return new DescriptorTable(leases, drains.without(descriptor), attempts);
     }
 
     DescriptorTable without(Predicate<DescriptorLease> gone) {
         SortedTable<Key, DescriptorLease> next = leases.withoutAll(gone);
-        return next.size() == leases.size() ? this : new DescriptorTable(next, drains);
+        return next.size() == leases.size() ? this : new DescriptorTable(next, drains, attempts);
     }
 
     /// A copy without expired leases and drains.
     DescriptorTable swept(long stampMicros) {
         return new DescriptorTable(
                 leases.withoutAll(lease -> !lease.isLive(stampMicros)),
-                drains.withoutAll(drain -> !drain.isLive(stampMicros)));
+                drains.withoutAll(drain -> !drain.isLive(stampMicros)),
+                attempts);
     }
 
     @Override
@@ -161,7 +216,8 @@ public final class DescriptorTable {
         return this == other
                 || (other instanceof DescriptorTable that
                         && leases.equals(that.leases)
-                        && drains.equals(that.drains));
+                        && drains.equals(that.drains)
+                        && attempts.equals(that.attempts));
     }
 
     @Override
@@ -171,6 +227,7 @@ public final class DescriptorTable {
 
     @Override
     public String toString() {
-        return "DescriptorTable[leases=%s, drains=%s]".formatted(leases(), drains());
+        return "DescriptorTable[leases=%s, drains=%s, attempts=%s]"
+                .formatted(leases(), drains(), attempts());
     }
 }

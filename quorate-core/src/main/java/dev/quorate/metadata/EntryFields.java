@@ -29,6 +29,7 @@ final class EntryFields {
                             .text(4, e.author().statement());
             case MetadataEntry.SurrogateAlloc e -> to.number(1, e.from()).number(2, e.to());
             case CatalogEntry.Checkpoint e -> to.number(1, e.upTo()).bytes(2, e.catalog());
+            case CatalogEntry.Unchanged e -> to.number(1, e.after());
             case RegistryChange e -> RegistryFields.write(to, e);
             case DescriptorChange e -> DescriptorFields.write(to, e);
             case MigrationChange e -> MigrationFields.write(to, e);
@@ -152,11 +153,14 @@ final class EntryFields {
                 Bytes catalog = from.bytes(2);
                 yield new CatalogEntry.Checkpoint(upTo, catalog, from.unknown());
             }
+            case CATALOG_UNCHANGED -> new CatalogEntry.Unchanged(from.number(1), from.unknown());
             case REGISTRY_PUT, REGISTRY_REMOVE, SESSION_KEEP, SESSION_END ->
                     RegistryFields.read(kind, from);
             case DESCRIPTOR_LEASE_GRANT,
                     DESCRIPTOR_LEASE_RELEASE,
                     DESCRIPTOR_DRAIN_START,
+                    DESCRIPTOR_DRAIN_ATTEMPT,
+                    DESCRIPTOR_DRAIN_WITHDRAWAL,
                     DESCRIPTOR_DRAIN_END ->
                     DescriptorFields.read(kind, from);
             case MIGRATION_CHECKPOINT, MIGRATION_ABORT -> MigrationFields.read(kind, from);

@@ -18,6 +18,7 @@ enum EntryKind {
     DENY_NODE(10),
     CATALOG_ONCE(11, 2),
     CATALOG_CHECKPOINT(12, 2),
+    CATALOG_UNCHANGED(132, ClusterVersion.V4),
     JOIN(16),
     REJOIN(17),
     START_LEARNING(18),
@@ -51,6 +52,8 @@ enum EntryKind {
     DESCRIPTOR_LEASE_RELEASE(81),
     DESCRIPTOR_DRAIN_START(82),
     DESCRIPTOR_DRAIN_END(83),
+    DESCRIPTOR_DRAIN_ATTEMPT(84, ClusterVersion.V4),
+    DESCRIPTOR_DRAIN_WITHDRAWAL(85, ClusterVersion.V4),
     MIGRATION_CHECKPOINT(96),
     MIGRATION_ABORT(97),
     VSHARD_MOVE_PREPARE(112),
@@ -116,6 +119,7 @@ enum EntryKind {
             case MetadataEntry.SurrogateAlloc _ -> SURROGATE_ALLOC;
             case CatalogEntry.Once _ -> CATALOG_ONCE;
             case CatalogEntry.Checkpoint _ -> CATALOG_CHECKPOINT;
+            case CatalogEntry.Unchanged _ -> CATALOG_UNCHANGED;
             case RegistryChange.Put _ -> REGISTRY_PUT;
             case RegistryChange.Remove _ -> REGISTRY_REMOVE;
             case RegistryChange.KeepSession _ -> SESSION_KEEP;
@@ -124,6 +128,8 @@ enum EntryKind {
             case DescriptorChange.LeaseRelease _ -> DESCRIPTOR_LEASE_RELEASE;
             case DescriptorChange.DrainStart _ -> DESCRIPTOR_DRAIN_START;
             case DescriptorChange.DrainEnd _ -> DESCRIPTOR_DRAIN_END;
+            case DescriptorChange.DrainAttempt _ -> DESCRIPTOR_DRAIN_ATTEMPT;
+            case DescriptorChange.DrainWithdrawal _ -> DESCRIPTOR_DRAIN_WITHDRAWAL;
             case MigrationChange.Checkpoint _ -> MIGRATION_CHECKPOINT;
             case MigrationChange.Abort _ -> MIGRATION_ABORT;
             case VShardMove.Prepare _ -> VSHARD_MOVE_PREPARE;

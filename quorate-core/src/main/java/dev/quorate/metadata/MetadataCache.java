@@ -124,6 +124,7 @@ public final class MetadataCache {
                     MetadataEntry.CatalogDdlAudited _,
                     MetadataEntry.SurrogateAlloc _,
                     CatalogEntry.Checkpoint _,
+                    CatalogEntry.Unchanged _,
                     RegistryChange _,
                     DescriptorChange _,
                     MigrationChange.Checkpoint _,

@@ -6,6 +6,7 @@ import static dev.quorate.metadata.MetadataOutcome.Code.STALE;
 import static dev.quorate.metadata.MetadataOutcome.Code.VERSION_MISMATCH;
 
 import dev.quorate.metadata.MetadataOutcome.Rejected;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -119,7 +120,10 @@ final class MetadataDraft {
                         new CommittedEntry(
                                 index,
                                 nowMicros,
-                                MetadataCodec.encode(restored == null ? entry : restored)));
+                                MetadataCodec.encode(
+                                        restored == null
+                                                ? CatalogHistory.withoutConditions(entry)
+                                                : restored)));
         if (next == null) {
             return CatalogHistory.full();
         }
@@ -151,6 +155,7 @@ final class MetadataDraft {
             case MetadataEntry.SurrogateAlloc alloc -> allocate(alloc);
             case CatalogEntry.Once once -> once(once, depth);
             case CatalogEntry.Checkpoint checkpoint -> checkpoint(checkpoint);
+            case CatalogEntry.Unchanged condition -> unchanged(condition.after());
             case RegistryChange change -> RegistryRules.apply(this, change);
             case DescriptorChange change -> DescriptorRules.apply(this, change);
             case MigrationChange change -> MigrationRules.apply(this, change);
@@ -202,6 +207,7 @@ final class MetadataDraft {
     }
 
     private MetadataOutcome checkpoint(CatalogEntry.Checkpoint checkpoint) {
+
         // a restored checkpoint is new to every applier, also to one that is at the previous index
         CatalogHistory.Checked next =
                 isRestoring
@@ -210,8 +216,26 @@ final class MetadataDraft {
                                 new CatalogEntry.Checkpoint(index, checkpoint.catalog()),
                                 index)
                         : CatalogHistory.checked(catalog, checkpoint, index - 1);
-        catalog = next.history();
-        return next.refusal() == null ? APPLIED : next.refusal();
+
+        if (next.refusal() != null) {
+            return next.refusal();
+        }
+        // older builds cannot read a state with a gap; a restored checkpoint is a change
+        long gap =
+                isRestoring || version < ClusterVersion.V4
+                        ? 0
+                        : checkpoint.upTo() - catalog.lastChangeUpTo(checkpoint.upTo());
+        catalog = next.history().withGap(gap);
+        return APPLIED;
+    }
+
+    private MetadataOutcome unchanged(long after) {
+        if (after >= index) {
+            return new Rejected(INVALID, "group 0 has no entry " + after + " yet");
+        }
+        return catalog.hasChangedAfter(after)
+                ? new Rejected(STALE, "the catalog has changed after entry " + after)
+                : APPLIED;
     }
 
     private MetadataOutcome allocate(MetadataEntry.SurrogateAlloc alloc) {

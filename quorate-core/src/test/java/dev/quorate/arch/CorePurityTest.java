@@ -88,6 +88,8 @@ class CorePurityTest {
                 .definedBy("dev.quorate.placement..")
                 .layer("enrolment")
                 .definedBy("dev.quorate.enrolment..")
+                .layer("coordination")
+                .definedBy("dev.quorate.coordination..")
                 .layer("check")
                 .definedBy("dev.quorate.check..")
                 .layer("session")
@@ -114,12 +116,15 @@ class CorePurityTest {
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("core")
                 .mayOnlyBeAccessedByLayers("lane", "recovery")
+                .whereLayer("coordination")
+                .mayNotBeAccessedByAnyLayer()
                 .whereLayer("enrolment")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("wire")
                 .mayOnlyBeAccessedByLayers("core")
                 .whereLayer("api")
                 .mayOnlyBeAccessedByLayers(
+                        "coordination",
                         "recovery",
                         "metadata",
                         "enrolment",
@@ -136,7 +141,13 @@ class CorePurityTest {
                 .mayOnlyBeAccessedByLayers("wire", "core")
                 .whereLayer("metadata")
                 .mayOnlyBeAccessedByLayers(
-                        "placement", "enrolment", "check", "wire", "core", "recovery")
+                        "coordination",
+                        "placement",
+                        "enrolment",
+                        "check",
+                        "wire",
+                        "core",
+                        "recovery")
                 .whereLayer("check")
                 .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane")
                 .whereLayer("session")

@@ -106,6 +106,7 @@ final class RandomEntries {
             case SESSION_END ->
                     new RegistryChange.EndSession(
                             boot, pick(List.of(RegistryChange.EndSession.Cause.values())));
+            case CATALOG_UNCHANGED -> new CatalogEntry.Unchanged(number(200));
             case CATALOG_CHECKPOINT ->
                     new CatalogEntry.Checkpoint(number(200), Bytes.utf8("whole"));
             default ->
@@ -270,6 +271,10 @@ final class RandomEntries {
             case DESCRIPTOR_LEASE_RELEASE ->
                     new DescriptorChange.LeaseRelease(node, incarnation, List.of(id));
             case DESCRIPTOR_DRAIN_START -> new DescriptorChange.DrainStart(id, number(5), until);
+            case DESCRIPTOR_DRAIN_ATTEMPT ->
+                    new DescriptorChange.DrainAttempt(
+                            new DescriptorTable.Drain(id, number(5), until), number(3));
+            case DESCRIPTOR_DRAIN_WITHDRAWAL -> new DescriptorChange.DrainWithdrawal(id, number(3));
             default -> new DescriptorChange.DrainEnd(id);
         };
     }

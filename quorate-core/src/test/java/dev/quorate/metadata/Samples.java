@@ -210,6 +210,14 @@ final class Samples {
                         n(1), 0, List.of(descriptor("t"), descriptor("u"))));
         kinds.put(
                 "descriptor-drain-start", new DescriptorChange.DrainStart(descriptor("t"), 3, 900));
+        kinds.put(
+                "descriptor-drain-attempt",
+                new DescriptorChange.DrainAttempt(
+                        new DescriptorTable.Drain(descriptor("t"), 3, 900), 7));
+        kinds.put(
+                "descriptor-drain-withdrawal",
+                new DescriptorChange.DrainWithdrawal(descriptor("t"), 7));
+        kinds.put("catalog-unchanged", new CatalogEntry.Unchanged(12));
         kinds.put("descriptor-drain-end", new DescriptorChange.DrainEnd(descriptor("t")));
     }
 

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 final class Health {
     private final LifecycleTrack lifecycle = new LifecycleTrack();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private volatile boolean isRegistered;
+    private volatile boolean wasReady;
     private final CompletableFuture<Lifecycle> ended = new CompletableFuture<>();
     private final AtomicReference<Runnable> onFailure = new AtomicReference<>(() -> {});
 
@@ -18,7 +20,7 @@ final class Health {
         return lifecycle.move(next);
     }
 
-    /// Completes when the node is ready for the first time.
+    /// Completes when the node has been ready, and its start is registered.
     CompletableFuture<Void> ready() {
         return ready;
     }
@@ -40,13 +42,22 @@ final class Health {
     void update(String trouble, int nodes) {
         if (trouble.isEmpty()) {
             if (lifecycle.move(new Lifecycle.Ready(nodes))) {
-                ready.complete(null);
+                wasReady = true;
             }
         } else if (lifecycle.state() instanceof Lifecycle.Joining) {
             lifecycle.move(new Lifecycle.Joining(nodes));
         } else if (lifecycle.state().serving()) {
             lifecycle.move(new Lifecycle.Degraded(trouble));
         }
+        if (wasReady && isRegistered) {
+            ready.complete(null);
+        }
+    }
+
+    /// Records that this node has applied the entry that registers its start, and so all that group
+    /// 0 had committed before the start. Takes effect with the next [#update].
+    void registered() {
+        isRegistered = true;
     }
 
     /// Ends the node after a failure: a partly working node could harm the cluster.

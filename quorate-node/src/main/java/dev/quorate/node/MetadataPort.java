@@ -6,6 +6,8 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeBoot;
+import dev.quorate.node.coordination.CoordinatorLoop;
 import dev.quorate.node.coordination.Observed;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Access to group 0 for threads other than the reactor's: read the newest view, propose entries,
 /// wait for them. Thread-safe.
-final class MetadataPort implements GroupZero, Observed.Changes {
+final class MetadataPort implements GroupZero, Observed.Changes, CoordinatorLoop.Owner {
     private static final Duration PROPOSAL = Duration.ofSeconds(10);
 
     /// Time to wait for a leader of group 0; as long as operators wait for a command.
@@ -33,6 +35,8 @@ final class MetadataPort implements GroupZero, Observed.Changes {
     private volatile @Nullable RequestGateway gateway;
     private volatile boolean current;
     private long changes;
+    private boolean isClosed;
+    private volatile @Nullable CoordinatorLoop coordinator;
 
     MetadataPort(ViewTracker tracker) {
         this.tracker = tracker;
@@ -43,12 +47,37 @@ final class MetadataPort implements GroupZero, Observed.Changes {
         gateway = to;
     }
 
+    @Override
+    public CoordinatorLoop coordinator(NodeBoot self) {
+        synchronized (changed) {
+            CoordinatorLoop loop = coordinator;
+            if (loop == null) {
+                loop = new CoordinatorLoop(this, self);
+                coordinator = loop;
+            }
+            return loop;
+        }
+    }
+
+    /// Ends all calls, holdings and subscriptions, because the node stops or has failed.
+    void close(NodeBoot self, String why) {
+        coordinator(self).stop(why);
+        synchronized (changed) {
+            isClosed = true;
+            changed.notifyAll();
+        }
+    }
+
     /// Replaces the view and wakes waiting threads; does not block.
     void update(MetadataView next) {
         synchronized (changed) {
             view = next;
             changes++;
             changed.notifyAll();
+        }
+        CoordinatorLoop loop = coordinator;
+        if (loop != null) {
+            loop.viewChanged();
         }
     }
 
@@ -64,6 +93,9 @@ final class MetadataPort implements GroupZero, Observed.Changes {
     public long await(long seen) throws InterruptedException {
         synchronized (changed) {
             while (changes <= seen) {
+                if (isClosed) {
+                    throw new InterruptedException("this node has stopped");
+                }
                 changed.wait();
             }
             return changes;
@@ -77,7 +109,7 @@ final class MetadataPort implements GroupZero, Observed.Changes {
 
     @Override
     public @Nullable MetadataView confirmed(Duration limit) {
-        if (read(ReadLevel.LINEARIZABLE, Reach.HERE, limit) < 0) {
+        if (read(limit) < 0) {
             return null;
         }
         // the reactor publishes views before it answers requests
@@ -87,22 +119,24 @@ final class MetadataPort implements GroupZero, Observed.Changes {
 
     @Override
     public boolean confirmOwnReplica(Duration limit) {
-        long committed = read(ReadLevel.LINEARIZABLE, Reach.HERE, limit);
-        // the view's index does not advance with entries that change nothing
-        return committed >= 0
-                && (view.index() >= committed
-                        || read(ReadLevel.LOCAL, Reach.REDIRECT, limit) >= committed);
+        long committed = read(limit);
+        return committed >= 0 && view.index() >= committed;
     }
 
     /// The index at which group 0 answers a read; -1 if it does not.
-    private long read(ReadLevel level, Reach reach, Duration limit) {
+    private long read(Duration limit) {
         RequestGateway open = gateway;
         if (open == null) {
             return -1;
         }
         Outcome outcome =
                 await(
-                        open.ask(GroupId.METADATA, Bytes.EMPTY, level, limit, reach),
+                        open.ask(
+                                GroupId.METADATA,
+                                Bytes.EMPTY,
+                                ReadLevel.LINEARIZABLE,
+                                limit,
+                                Reach.HERE),
                         limit.multipliedBy(2));
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
     }
@@ -150,13 +184,15 @@ final class MetadataPort implements GroupZero, Observed.Changes {
     }
 
     private Outcome proposeOnce(MetadataEntry entry) {
+        return await(submit(MetadataCodec.encode(entry), PROPOSAL), PROPOSAL.multipliedBy(2));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(Bytes entry, Duration limit) {
         RequestGateway open = gateway;
-        if (open == null) {
-            return refuse("this node is starting");
-        }
-        return await(
-                open.submit(GroupId.METADATA, MetadataCodec.encode(entry), PROPOSAL, Reach.FORWARD),
-                PROPOSAL.multipliedBy(2));
+        return open == null
+                ? CompletableFuture.completedFuture(refuse("this node is starting"))
+                : open.submit(GroupId.METADATA, entry, limit, Reach.FORWARD);
     }
 
     private Scheduler scheduler() {
@@ -169,7 +205,7 @@ final class MetadataPort implements GroupZero, Observed.Changes {
             return scheduler().get(reply, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Outcome.Unknown("this node is stopping");
+            return new Outcome.Unknown("the calling thread was interrupted");
         } catch (ExecutionException | TimeoutException e) {
             return new Outcome.Unknown("group 0 did not answer: " + e);
         }
@@ -179,7 +215,7 @@ final class MetadataPort implements GroupZero, Observed.Changes {
     public MetadataView await(long index, Duration limit) {
         long untilNanos = System.nanoTime() + limit.toNanos();
         synchronized (changed) {
-            while (view.index() < index) {
+            while (view.index() < index && !isClosed) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
                 if (millis <= 0) {
                     break;

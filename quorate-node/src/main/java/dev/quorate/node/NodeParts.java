@@ -391,6 +391,7 @@ final class NodeParts {
     }
 
     private synchronized void stopAll() {
+        port.close(boot(), health.whyClosed());
         subsystems.stopAll();
     }
 
@@ -398,6 +399,10 @@ final class NodeParts {
         loadMeter.report(view.view(), machines, journalForces, mailbox);
         links.journalReached(journal.end());
         port.viewChanged();
+        NodeInfo own = port.view().topology().node(catalog.self());
+        if (own != null && own.incarnation() == catalog.bootEpoch()) {
+            health.registered();
+        }
         // the reactor runs before all subsystems are started
         ClusterSecurity running = started ? security : null;
         if (running != null) {

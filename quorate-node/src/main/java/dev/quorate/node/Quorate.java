@@ -330,8 +330,8 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.membership();
     }
 
-    /// Waits until the node has been ready once: it has the cluster's metadata, and every group
-    /// that it hosts has a leader.
+    /// Waits until the node has been ready once: every group that it hosts has a leader, it has all
+    /// metadata that was committed before its start, and it can take locks and leases.
     ///
     /// @return false if the limit has passed or the node cannot become ready
     public boolean awaitReady(Duration limit) {

@@ -48,6 +48,7 @@ final class Reactor implements RequestQueue {
     private final ReactorCounters counters = new ReactorCounters();
     private final WriteTimer writeTimer = new WriteTimer();
     private List<ForJournal> journalTurn = new ArrayList<>();
+    private long metadataIndex;
     private volatile boolean stopping;
     private volatile long stopAtNanos;
     private volatile boolean ended;
@@ -213,6 +214,9 @@ final class Reactor implements RequestQueue {
         int inputs = takeCompletions() + takePeers() + takeClients();
         boolean due = timed.wake();
         timed.flush();
+        if (core.view().index() > metadataIndex) {
+            publish(core.view()); // entries that change nothing emit no MetadataChanged
+        }
         finishTurn();
         boolean changed = parts.view().publish();
         boolean second = counters.turn(System.nanoTime(), inputs, pending.size(), parts.outbox());
@@ -225,6 +229,11 @@ final class Reactor implements RequestQueue {
             parts.updateHealth().run();
         }
         return waitNanos(inputs == 0 && due);
+    }
+
+    private void publish(MetadataView view) {
+        metadataIndex = view.index();
+        parts.metadata().accept(view);
     }
 
     private int takeCompletions() {
@@ -297,7 +306,7 @@ final class Reactor implements RequestQueue {
             case NodeEffect.Reply(long requestId, Outcome outcome) -> reply(requestId, outcome);
             case NodeEffect.MetadataChanged(_, MetadataView after) -> {
                 parts.view().metadataChanged(after);
-                parts.metadata().accept(after);
+                publish(after);
                 String outdated = ClusterCatalog.outdated(after.version());
                 if (outdated != null) {
                     parts.failed().accept(outdated);

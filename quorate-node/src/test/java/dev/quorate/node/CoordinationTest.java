@@ -3,8 +3,10 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.DescriptorId;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.coordination.Candidate;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterLock;
@@ -12,6 +14,8 @@ import dev.quorate.node.coordination.Lease;
 import dev.quorate.node.coordination.NumberRange;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.Subscription;
+import dev.quorate.node.identity.GroupZero;
+import dev.quorate.service.Services;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,10 +25,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,11 +48,6 @@ class CoordinationTest {
     static void start() throws Exception {
         trio = new Trio(directory, Map.of());
         trio.startAll();
-        // registered: from now on nodes may hold something
-        Trio.patiently()
-                .until(() ->
-                        trio.node(1).groupZero().view().topology().nodes().stream()
-                                .allMatch(node -> node.incarnation() > 0));
     }
 
     @AfterAll
@@ -260,7 +261,8 @@ class CoordinationTest {
         // then holders learn it, and nobody gets a new lease on it
         query.draining().join();
         Trio.patiently()
-                .until(() -> trio.node(2).groupZero().view().descriptors().drain(ORDERS) != null);
+                .until(() ->
+                        trio.node(2).groupZero().view().descriptors().refusedUpTo(ORDERS, 0) == 1);
         assertThatThrownBy(() -> trio.node(2).leases().hold(ORDERS, 1))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("drains up to version 1");
@@ -271,6 +273,88 @@ class CoordinationTest {
             assertThat(drained).isNotDone();
             other.close();
             assertThat(drained.join()).isTrue();
+        }
+    }
+
+    @Test
+    void aCallbackThatBlocksDelaysNothingElse() throws Exception {
+        DescriptorId table = new DescriptorId(0, "table", "blocked");
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Lease lease = trio.node(1).leases().hold(table, 1);
+        var _ = lease.draining().thenRun(end::join);
+        var _ = lease.draining().thenRun(lease::close);
+        var _ = lease.lost().thenRun(end::join);
+        CompletableFuture<Void> lost = lease.lost();
+        try {
+            assertThat(trio.node(1).leases().drain(table, 1, Duration.ofSeconds(15))).isTrue();
+            assertThat(lost).isDone();
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    @Test
+    void anInterruptedClientLeavesTheQueue() throws Exception {
+        try (ClusterLock _ = trio.node(1).coordination().lock("interrupted")) {
+            FutureTask<ClusterLock> waiting =
+                    new FutureTask<>(() -> trio.node(2).coordination().lock("interrupted"));
+            Thread thread = Thread.startVirtualThread(waiting);
+            Callable<Integer> queued =
+                    () ->
+                            trio.node(1)
+                                    .groupZero()
+                                    .view()
+                                    .registry()
+                                    .valuesOf("lock", "interrupted")
+                                    .size();
+            Trio.patiently().until(() -> queued.call() == 2);
+            thread.interrupt();
+            assertThatThrownBy(waiting::get).hasCauseInstanceOf(InterruptedException.class);
+            Trio.patiently().until(() -> queued.call() == 1);
+        }
+    }
+
+    @Test
+    void aConditionalChangeFailsAfterAnotherOne() {
+        long seen = trio.node(1).catalog().propose(bytes("base"));
+        long first = trio.node(2).catalog().proposeIf(seen, bytes("first")).orElseThrow();
+
+        assertThat(trio.node(3).catalog().proposeIf(seen, bytes("second"))).isEmpty();
+        assertThat(trio.node(3).catalog().index()).isGreaterThan(first);
+        assertThat(trio.node(3).catalog().proposeIf(first, bytes("second"))).isPresent();
+        Trio.patiently()
+                .until(() -> trio.node(1).catalog().index() >= trio.node(3).catalog().index());
+    }
+
+    @Test
+    void theViewAdvancesWithAnEntryThatChangesNothing() {
+        GroupZero zero = trio.node(2).groupZero();
+        long index =
+                ((Outcome.Applied) zero.propose(new MetadataEntry.Batch(List.of()))).at().index();
+
+        assertThat(zero.await(index, Duration.ofSeconds(10)).index()).isGreaterThanOrEqualTo(index);
+    }
+
+    @Test
+    void closingEndsEverythingAndAReadyNodeIsUsable(@TempDir Path own) throws Exception {
+        for (int boot = 1; boot <= 2; boot++) {
+            Quorate node = Quorate.startSingle(own, Services.of());
+            Lease lease;
+            ClusterLock lock;
+            Subscription listener;
+            try (node) {
+                assertThat(node.groupZero().view().topology().nodes().getFirst().incarnation())
+                        .isEqualTo(node.status().bootEpoch());
+                lease = node.leases().within(MINUTE).hold(ORDERS, 1);
+                lock = node.coordination().lock("l");
+                listener = node.topology().listen((_, _) -> {});
+            }
+            assertThat(lease.isValid()).isFalse();
+            assertThat(lock.lost()).isDone();
+            assertThat(listener.ended()).succeedsWithin(MINUTE);
+            assertThatThrownBy(() -> node.leases().drain(ORDERS, 1, MINUTE))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("stop");
         }
     }
 

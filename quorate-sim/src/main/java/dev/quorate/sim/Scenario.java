@@ -198,6 +198,15 @@ public enum Scenario {
                     upgraded(simulation(draw, shape.config()).startAll(), shape.config().nodes());
             return simulation.repairs.play(simulation, shape.faults(), shape.storm());
         }
+    },
+
+    /// Clients use locks, elections, barriers, leases, sequences and the catalog, with all kinds of
+    /// faults and during an upgrade.
+    COORDINATION {
+        @Override
+        Simulation play(Draw draw) {
+            return new CoordinationRun(label(), draw).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

@@ -25,6 +25,9 @@ public interface SimApplication {
     /// The core of a process has emitted an effect.
     void effect(NodeId node, NodeEffect effect);
 
+    /// A process has ended a turn of its core.
+    default void turned(NodeId node) {}
+
     /// Lets the application keep a message from the network, to deliver it with [SimCluster#post]
     /// at a worse moment.
     ///

@@ -245,6 +245,9 @@ final class SimNode implements SimNetwork.Endpoint {
         if (core == null) {
             return;
         }
+        if (world.application != null) {
+            world.application.turned(id);
+        }
         if (mailbox.isEmpty()) {
             planWakeup();
         } else {
@@ -487,6 +490,11 @@ final class SimNode implements SimNetwork.Endpoint {
 
     Moment now() {
         return clock.at(world.nowNanos());
+    }
+
+    /// The wall clock, corrected by those of the other nodes.
+    long clusterMicros() {
+        return now().wallMicros() + (core == null ? 0 : core.clockCorrectionMicros());
     }
 
     NodeId id() {

@@ -154,12 +154,14 @@ final class World {
     /// their monotonic clocks, which must be nearly right.
     void requireLogTime(long stampMicros) {
         long limit = SimClock.trueMicros(nowNanos()) + SimClock.SKEW_MICROS_MAX;
-        if (config.nodes() >= 3
-                && !clocksAreWild
-                && nodesWithClockJump.size() <= 1
-                && stampMicros > limit + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX) {
+        if (isLogTimeSound() && stampMicros > limit + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX) {
             throw unsafe("log time is %.3f s ahead".formatted((stampMicros - limit) / 1e6));
         }
+    }
+
+    /// Whether few enough clocks are wrong for log time to follow the correct time.
+    boolean isLogTimeSound() {
+        return config.nodes() >= 3 && !clocksAreWild && nodesWithClockJump.size() <= 1;
     }
 
     void event(long node, String what) {

@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 
 /// A client that stands for election, until it is closed or lost.
 public final class Candidate implements AutoCloseable {
-    private final Coordination coordination;
-    private final OwnedValue place;
 
-    Candidate(Coordination coordination, OwnedValue place) {
-        this.coordination = coordination;
+    private final CallHandle place;
+
+    Candidate(CallHandle place) {
+
         this.place = place;
     }
 
@@ -17,27 +17,27 @@ public final class Candidate implements AutoCloseable {
     ///
     /// @return false if the limit has passed, or it cannot be elected any more ([#lost])
     public boolean awaitElected(Duration limit) throws InterruptedException {
-        return coordination.awaitElected(place, limit);
+        return place.awaitFirst(limit);
     }
 
     /// Whether this candidate certainly leads now.
     public boolean isLeader() {
-        return place.isOwned() && coordination.isFirst(place);
+        return place.isFirst();
     }
 
     /// The fencing token: every later leader has a higher one ([ClusterLock#token]).
     public long token() {
-        return place.createdIndex();
+        return place.value();
     }
 
     /// Completes when this candidate does not lead any more and will not be elected: stand again.
     public CompletableFuture<Void> lost() {
-        return place.lost();
+        return place.lost.future();
     }
 
     /// Resigns.
     @Override
     public void close() {
-        place.close();
+        place.release();
     }
 }

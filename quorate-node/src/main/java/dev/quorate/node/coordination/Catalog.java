@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.CatalogChange.Author;
 import dev.quorate.metadata.CatalogEntry;
@@ -11,12 +12,12 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.CompactedException;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.RequestId;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// The application's catalog, such as the schema of a database: a log of changes that every node
 /// gets completely and in the same order. Their content is opaque to Quorate. Thread-safe.
@@ -29,7 +30,6 @@ public final class Catalog {
 
     private final MetadataClient metadata;
     private final Observed.Changes changes;
-    private final SecureRandom random = new SecureRandom();
 
     /// Used by [dev.quorate.node.Quorate].
     public Catalog(GroupZero zero, NodeBoot self, Observed.Changes changes) {
@@ -41,26 +41,59 @@ public final class Catalog {
     ///
     /// @return an index up to which the change is included
     public long propose(byte[] change) {
-        return commit(new MetadataEntry.CatalogDdl(Bytes.copyOf(change)));
+        return metadata.commit(new MetadataEntry.CatalogDdl(Bytes.copyOf(change)));
     }
 
     /// Applies a change whose author is recorded with it.
     public long propose(byte[] change, Author author) {
-        return commit(new MetadataEntry.CatalogDdlAudited(Bytes.copyOf(change), author));
+        return metadata.commit(new MetadataEntry.CatalogDdlAudited(Bytes.copyOf(change), author));
     }
 
     /// Applies several changes at one index, all or none.
     public long propose(List<byte[]> batch) {
-        return commit(
-                new MetadataEntry.Batch(
-                        batch.stream()
-                                .map(change -> new MetadataEntry.CatalogDdl(Bytes.copyOf(change)))
-                                .toList()));
+        return metadata.commit(new MetadataEntry.Batch(entries(batch)));
     }
 
-    private long commit(MetadataEntry change) {
-        RequestId id = RequestId.create(metadata.nowMicros() / 1_000, random);
-        return metadata.commit(new CatalogEntry.Once(id, change));
+    /// Applies a change only if the catalog has none after an index: of several clients that have
+    /// read the same catalog, one succeeds. Needs cluster version 4.
+    ///
+    /// @param seen index up to which the caller has applied the catalog, such as that of its last
+    ///   change
+    /// @return an index up to which the change is included; empty if there are other changes, which
+    ///   this node has then
+    public OptionalLong proposeIf(long seen, byte[] change) {
+        return proposeIf(seen, List.of(change));
+    }
+
+    /// Like [#proposeIf(long, byte\[\])], and records the author.
+    public OptionalLong proposeIf(long seen, byte[] change, Author author) {
+        return commitIf(
+                seen, List.of(new MetadataEntry.CatalogDdlAudited(Bytes.copyOf(change), author)));
+    }
+
+    /// Like [#proposeIf(long, byte\[\])], for several changes at one index.
+    public OptionalLong proposeIf(long seen, List<byte[]> batch) {
+        return commitIf(seen, entries(batch));
+    }
+
+    private static List<MetadataEntry> entries(List<byte[]> batch) {
+        return batch.stream()
+                .<MetadataEntry>map(change -> new MetadataEntry.CatalogDdl(Bytes.copyOf(change)))
+                .toList();
+    }
+
+    private OptionalLong commitIf(long seen, List<MetadataEntry> ddl) {
+        List<MetadataEntry> batch = new ArrayList<>(ddl);
+        batch.addFirst(new CatalogEntry.Unchanged(seen));
+        try {
+            return OptionalLong.of(metadata.commit(new MetadataEntry.Batch(batch)));
+        } catch (RejectedException refused) {
+            if (refused.outcome().code() == Outcome.Code.REFUSED
+                    && metadata.view().catalog().hasChangedAfter(seen)) {
+                return OptionalLong.empty();
+            }
+            throw refused;
+        }
     }
 
     /// Index of the last entry of group 0 that this node has applied.

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 /// A lock that this client holds until it is closed, or lost.
 public final class ClusterLock implements AutoCloseable {
     private final String name;
-    private final OwnedValue place;
+    private final CallHandle place;
 
-    ClusterLock(String name, OwnedValue place) {
+    ClusterLock(String name, CallHandle place) {
         this.name = name;
         this.place = place;
     }
@@ -16,24 +16,24 @@ public final class ClusterLock implements AutoCloseable {
     /// with a lower token than it has seen is safe even from a holder that was paused and does not
     /// know that it has lost the lock.
     public long token() {
-        return place.createdIndex();
+        return place.value();
     }
 
     /// Whether the lock is certainly held now. It can be lost when group 0 does not answer for ten
     /// seconds.
     public boolean isHeld() {
-        return place.isOwned();
+        return place.isHeld();
     }
 
     /// Completes when the lock was lost or released.
     public CompletableFuture<Void> lost() {
-        return place.lost();
+        return place.lost.future();
     }
 
     /// Releases the lock.
     @Override
     public void close() {
-        place.close();
+        place.release();
     }
 
     @Override

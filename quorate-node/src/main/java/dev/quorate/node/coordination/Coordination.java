@@ -1,15 +1,13 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.metadata.Leftovers;
+import dev.quorate.coordination.CoordinationCall;
 import dev.quorate.metadata.NodeBoot;
-import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
-import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,70 +23,55 @@ import java.util.Optional;
 /// }
 /// ```
 public final class Coordination implements AutoCloseable {
-    static final String LOCK = "lock";
-    static final String ELECTION = "election";
-    static final String BARRIER = Leftovers.BARRIER;
-    static final String SERVICE = "service";
+    private static final String ELECTION = "election";
+    private static final String SERVICE = "service";
 
     private static final Comparator<RegistryValue> BY_CREATION =
             Comparator.comparingLong(RegistryValue::createdIndex);
 
     private final MetadataClient metadata;
-    private final OwnSession session;
+
     private final Observed.Changes changes;
-    private final SecureRandom random = new SecureRandom();
 
     /// Used by [dev.quorate.node.Quorate].
     ///
     /// @param self this start of this node
     public Coordination(GroupZero zero, NodeBoot self, Observed.Changes changes) {
-        metadata = new MetadataClient(zero, self);
-        session = new OwnSession(metadata);
+        this(new MetadataClient(zero, self), changes);
+    }
+
+    private Coordination(MetadataClient metadata, Observed.Changes changes) {
+        this.metadata = metadata;
         this.changes = changes;
     }
 
+    /// The same coordination, with another limit than 25 seconds for calls that have no parameter
+    /// for it.
+    public Coordination within(Duration limit) {
+        return new Coordination(metadata.within(limit), changes);
+    }
+
     /// Waits for a lock, however long that takes. Waiting clients get it in the order of their
-    /// requests. Any number of threads of a node may wait; the lock is not reentrant.
+    /// requests. Any number of threads of a node may wait; the lock is not reentrant. The limit of
+    /// [#within] applies only to joining the queue.
     ///
     /// @throws InterruptedException if the thread was interrupted while it waited
     public ClusterLock lock(String name) throws InterruptedException {
-        while (true) {
-            // a wait that fails because the session has ended begins again
-            Optional<ClusterLock> lock = tryLock(name, Duration.ofHours(1));
-            if (lock.isPresent()) {
-                return lock.get();
-            }
-        }
+        return acquire(name, metadata.limit(), ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
 
     /// Waits for a lock for a limited time.
     ///
+    /// @param limit may be zero: group 0 has at least two seconds to reply
     /// @return the lock; empty if another client held it all the time
     public Optional<ClusterLock> tryLock(String name, Duration limit) throws InterruptedException {
-        long untilNanos = System.nanoTime() + limit.toNanos();
-        OwnedValue place = session.own(member(LOCK, name), Bytes.EMPTY);
-        boolean isHeld = false;
-        try {
-            isHeld = awaitFirst(place, untilNanos);
-            return isHeld ? Optional.of(new ClusterLock(name, place)) : Optional.empty();
-        } finally {
-            if (!isHeld) {
-                place.close();
-            }
-        }
+        return acquire(name, limit, limit);
     }
 
-    private boolean awaitFirst(OwnedValue place, long untilNanos) throws InterruptedException {
-        boolean decided = metadata.await(_ -> place.lost().isDone() || isFirst(place), untilNanos);
-        return decided && place.isOwned() && isFirst(place);
-    }
-
-    /// Whether no older value of the same name exists. Once true, it stays true until the value is
-    /// removed.
-    boolean isFirst(OwnedValue place) {
-        return first(place.key().kind(), place.key().name())
-                .filter(first -> first.key().equals(place.key()))
-                .isPresent();
+    private Optional<ClusterLock> acquire(String name, Duration replyLimit, Duration limit)
+            throws InterruptedException {
+        CallHandle place = metadata.begin(new CoordinationCall.Lock(name, replyLimit), limit);
+        return place.succeeds() ? Optional.of(new ClusterLock(name, place)) : Optional.empty();
     }
 
     private Optional<RegistryValue> first(String kind, String name) {
@@ -100,7 +83,7 @@ public final class Coordination implements AutoCloseable {
     ///
     /// @param value for those who look for the leader, such as its address
     public Candidate campaign(String election, String value) {
-        return new Candidate(this, session.own(member(ELECTION, election), Bytes.utf8(value)));
+        return new Candidate(enlist(ELECTION, election, value));
     }
 
     /// The leader of an election, as far as this node has seen.
@@ -108,27 +91,21 @@ public final class Coordination implements AutoCloseable {
         return new Observed<>(() -> first(ELECTION, election).map(Leader::of), changes);
     }
 
-    boolean awaitElected(OwnedValue place, Duration limit) throws InterruptedException {
-        return awaitFirst(place, System.nanoTime() + limit.toNanos());
-    }
-
     /// Waits until `parties` clients, on any nodes, have called this method with the same name.
     /// Afterwards the barrier can be used again.
     ///
+    /// @param limit leaving the barrier may take two seconds more
     /// @return false if the limit has passed; this client does not count any more then
     public boolean awaitBarrier(String name, int parties, Duration limit)
             throws InterruptedException {
-        long untilNanos = System.nanoTime() + limit.toNanos();
-        try (OwnedValue place = session.own(member(BARRIER, name), Bytes.EMPTY)) {
-            return new Barrier(metadata, place.key(), parties).await(place, untilNanos);
-        }
+        return metadata.begin(new CoordinationCall.AwaitBarrier(name, parties), limit).succeeds();
     }
 
     /// Announces a running instance of a service, until the result is closed.
     ///
     /// @param instance where to find it, such as its address; several nodes may announce equal ones
     public Announcement announce(String service, String instance) {
-        return new Announcement(session.own(member(SERVICE, service), Bytes.utf8(instance)));
+        return new Announcement(enlist(SERVICE, service, instance));
     }
 
     /// The announced instances of a service, the oldest first.
@@ -142,15 +119,14 @@ public final class Coordination implements AutoCloseable {
                 changes);
     }
 
-    /// A new key for this client.
-    private RegistryKey member(String kind, String name) {
-        String unique = HexFormat.of().toHexDigits(random.nextLong());
-        return new RegistryKey(kind, name, metadata.self().node() + "-" + unique);
+    private CallHandle enlist(String kind, String name, String content) {
+        return metadata.call(new CoordinationCall.Enlist(kind, name, Bytes.utf8(content)));
     }
 
-    /// Releases everything that this node holds. Called when the node stops.
+    /// Releases everything that this node holds, and ends waiting calls. Called when the node
+    /// stops.
     @Override
     public void close() {
-        session.close();
+        metadata.close(CoordinationCall.Scope.SESSION);
     }
 }

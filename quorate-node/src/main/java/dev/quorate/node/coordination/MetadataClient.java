@@ -1,38 +1,59 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.api.Outcome;
-import dev.quorate.api.Outcome.Applied;
-import dev.quorate.api.Outcome.Code;
-import dev.quorate.api.Outcome.Rejected;
-import dev.quorate.api.Outcome.Unknown;
+import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.coordination.Coordinator;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
-import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/// Commits entries of group 0 whose repetition does no harm. Its methods block.
+/// Blocking access to group 0 and the node's [CoordinatorLoop], with one limit for each call.
 final class MetadataClient {
-    /// How long a change may take before it fails.
-    static final Duration LIMIT = Duration.ofSeconds(10);
+    /// The limit unless the caller chooses another: long enough for several elections.
+    static final Duration LIMIT = Duration.ofSeconds(25);
 
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final long WAIT_NANOS_MAX = 1_000_000_000;
 
     private final GroupZero zero;
-    private final NodeBoot self;
+    private final CoordinatorLoop loop;
+    private final Supplier<Duration> limit;
 
     MetadataClient(GroupZero zero, NodeBoot self) {
-        this.zero = zero;
-        this.self = self;
+        this(
+                zero,
+                zero instanceof CoordinatorLoop.Owner owner
+                        ? owner.coordinator(self)
+                        : new CoordinatorLoop(zero, self),
+                () -> LIMIT);
     }
 
-    /// This start of this node.
-    NodeBoot self() {
-        return self;
+    private MetadataClient(GroupZero zero, CoordinatorLoop loop, Supplier<Duration> limit) {
+        this.zero = zero;
+        this.loop = loop;
+        this.limit = limit;
+    }
+
+    /// A client with another limit.
+    MetadataClient within(Duration other) {
+        if (!other.isPositive()) {
+            throw new IllegalArgumentException("a limit must be positive, not " + other);
+        }
+        return new MetadataClient(zero, loop, () -> other);
+    }
+
+    /// A client for a call with several steps: together they have this client's limit, from now on.
+    MetadataClient forOneCall() {
+        long untilNanos = System.nanoTime() + Coordinator.nanos(limit());
+        return new MetadataClient(
+                zero, loop, () -> Duration.ofNanos(untilNanos - System.nanoTime()));
+    }
+
+    Duration limit() {
+        return limit.get();
     }
 
     MetadataView view() {
@@ -44,69 +65,44 @@ final class MetadataClient {
         return zero.nowMicros();
     }
 
-    /// Commits an entry, and waits until this node has applied it.
+    /// Applies an entry at most once, and waits until this node's view includes the decision.
     ///
-    /// @return its index
-    /// @throws RejectedException if group 0 has decided against it
+    /// @return an index up to which it is included
+    /// @throws RejectedException if it was not applied and never will be
     /// @throws UnknownException if there is no decision in time
     long commit(MetadataEntry entry) {
-        long untilNanos = System.nanoTime() + LIMIT.toNanos();
-        while (true) {
-            Outcome outcome = zero.propose(entry);
-            if (outcome instanceof Applied applied) {
-                zero.await(applied.at().index(), LIMIT);
-                return applied.at().index();
-            }
-            if (outcome instanceof Rejected rejected && isDecision(rejected)) {
-                throw new RejectedException(rejected);
-            }
-            if (System.nanoTime() - untilNanos >= 0 || Thread.currentThread().isInterrupted()) {
-                throw failure(outcome);
-            }
-            LockSupport.parkNanos(PAUSE.toNanos());
+        return call(new CoordinationCall.Commit(entry)).value();
+    }
+
+    /// Runs a call within this client's limit, and throws like [#commit] unless it succeeds.
+    CallHandle call(CoordinationCall call) {
+        CallHandle handle = loop.start(call, limit());
+        long _ = handle.value();
+        return handle;
+    }
+
+    /// Begins a call that waits for other clients.
+    CallHandle begin(CoordinationCall call, Duration wait) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
+        return loop.start(call, wait);
     }
 
-    /// Waits for a moment until this node has applied more than `index`: after a rejection, which
-    /// proves that there is more.
-    void awaitNewer(long index) throws InterruptedException {
-        var _ = await(view -> view.index() > index, System.nanoTime() + LIMIT.toNanos() / 10);
+    /// Ends the calls and holdings of a scope. What group 0 does not release in time expires.
+    void close(CoordinationCall.Scope scope) {
+        var _ = loop.start(new CoordinationCall.Close(scope), Coordinator.GRACE).await();
     }
 
-    /// Proposes an entry once, and ignores a failure.
-    void tryCommit(MetadataEntry entry) {
-        var _ = zero.propose(entry);
-    }
-
-    /// Commits an entry that must not be repeated if its outcome is unknown.
-    ///
-    /// @return its index
-    long commitOnce(MetadataEntry entry) {
-        Outcome outcome = zero.propose(entry);
-        if (outcome instanceof Applied applied) {
-            zero.await(applied.at().index(), LIMIT);
-            return applied.at().index();
-        }
-        throw failure(outcome);
-    }
-
-    private static boolean isDecision(Rejected rejected) {
-        return rejected.code() == Code.REFUSED
-                || rejected.code() == Code.INVALID
-                || rejected.code() == Code.UNSUPPORTED;
-    }
-
-    private static RuntimeException failure(Outcome outcome) {
-        return switch (outcome) {
-            case Unknown(String sentence) -> new UnknownException(sentence);
-            case Rejected rejected -> new RejectedException(rejected);
-            case Applied applied -> throw new IllegalStateException("not a failure: " + applied);
-        };
+    /// Whether the node has stopped.
+    boolean isStopped() {
+        return !loop.whyStopped().isEmpty();
     }
 
     /// Waits until a view matches.
     ///
     /// @return whether one did before `untilNanos`
+    /// @throws UnknownException if the node stops
     boolean await(Predicate<MetadataView> condition, long untilNanos) throws InterruptedException {
         MetadataView view = view();
         while (!condition.test(view)) {
@@ -117,9 +113,13 @@ final class MetadataClient {
             if (leftNanos <= 0) {
                 return false;
             }
-            // at most a second: conditions may also depend on the time
-            long waitNanos = Math.min(leftNanos, 1_000_000_000);
-            view = zero.await(view.index() + 1, Duration.ofNanos(Math.max(waitNanos, 1_000_000)));
+            if (isStopped()) {
+                throw new UnknownException(loop.whyStopped());
+            }
+            view =
+                    zero.await(
+                            view.index() + 1,
+                            Duration.ofNanos(Math.clamp(leftNanos, 1_000_000, WAIT_NANOS_MAX)));
         }
         return true;
     }

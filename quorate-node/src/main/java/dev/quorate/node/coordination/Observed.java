@@ -16,6 +16,7 @@ public final class Observed<T> {
         ///
         /// @param seen what the last call has returned; at first 0
         /// @return the number of changes so far; more than `seen`
+        /// @throws InterruptedException also when the node has stopped
         long await(long seen) throws InterruptedException;
     }
 

@@ -119,12 +119,12 @@ public final class ReplicaChecks {
     /// @throws IllegalArgumentException if `source` has no voting replica of one of the groups
     public void repair(List<GroupId> groups, NodeId source) {
         CheckTable table = current();
-        // after an unknown outcome, a retry of the compare-and-set would be reported as refused
+
         batches(
                         groups.stream()
                                 .distinct()
                                 .map(id -> table.storing(id, table.newRepair(id, source))))
-                .forEach(metadata::commitOnce);
+                .forEach(metadata::commit);
     }
 
     /// Waits until the requested checks and the repairs of these groups have ended.

@@ -1,7 +1,6 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome.Retry;
-import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -16,8 +15,6 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
-import dev.quorate.types.RequestId;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,14 +31,28 @@ public final class SharedSettings {
 
     private final GroupZero zero;
     private final MetadataClient metadata;
-    private final SecureRandom random = new SecureRandom();
+
     private final Observed<SortedMap<String, String>> all;
 
     /// Used by [dev.quorate.node.Quorate].
     public SharedSettings(GroupZero zero, NodeBoot self, Observed.Changes changes) {
+        this(
+                zero,
+                new MetadataClient(zero, self),
+                new Observed<>(() -> zero.view().settings(), changes));
+    }
+
+    private SharedSettings(
+            GroupZero zero, MetadataClient metadata, Observed<SortedMap<String, String>> all) {
         this.zero = zero;
-        metadata = new MetadataClient(zero, self);
-        all = new Observed<>(() -> zero.view().settings(), changes);
+        this.metadata = metadata;
+        this.all = all;
+    }
+
+    /// The same settings, with another limit than 25 seconds for calls that have no parameter for
+    /// it.
+    public SharedSettings within(Duration limit) {
+        return new SharedSettings(zero, metadata.within(limit), all);
     }
 
     /// All settings by name, as far as this node has seen.
@@ -56,7 +67,7 @@ public final class SharedSettings {
     public boolean confirm(Duration limit) {
         long untilNanos = System.nanoTime() + limit.toNanos();
         for (long left = limit.toNanos();
-                left > 0 && !Thread.currentThread().isInterrupted();
+                left > 0 && !metadata.isStopped() && !Thread.currentThread().isInterrupted();
                 left = untilNanos - System.nanoTime()) {
             if (zero.confirmOwnReplica(Duration.ofNanos(left))) {
                 return true;
@@ -79,15 +90,16 @@ public final class SharedSettings {
     /// @throws RejectedException if the value is not allowed, or there are too many settings
     /// @throws UnknownException if group 0 does not answer in time
     public void set(String name, String value) {
-        makeRoom(name);
-        long _ = metadata.commit(new SetClusterSetting(name, value));
+        MetadataClient call = metadata.forOneCall();
+        makeRoom(call, name);
+        long _ = call.commit(new SetClusterSetting(name, value));
     }
 
     /// Frees the quota of deleted settings before a new one needs it.
-    private void makeRoom(String name) {
-        MetadataView view = metadata.view();
+    private static void makeRoom(MetadataClient call, String name) {
+        MetadataView view = call.view();
         if (!view.settings().containsKey(name) && Leftovers.areSettingsDue(view)) {
-            metadata.tryCommit(new MetadataEntry.DropUnusedSettings());
+            long _ = call.commit(new MetadataEntry.DropUnusedSettings());
         }
     }
 
@@ -101,8 +113,12 @@ public final class SharedSettings {
     /// @throws RejectedException as for [#set]
     /// @throws UnknownException if group 0 does not answer in time
     public boolean replace(String name, String before, String after) {
-        makeRoom(name);
-        MetadataView view = metadata.view();
+        return replace(metadata.forOneCall(), name, before, after);
+    }
+
+    private static boolean replace(MetadataClient call, String name, String before, String after) {
+        makeRoom(call, name);
+        MetadataView view = call.view();
         if (!view.settings().getOrDefault(name, "").equals(before)) {
             return false;
         }
@@ -113,10 +129,10 @@ public final class SharedSettings {
                 && view.version() >= ClusterVersion.V4) {
             // "absent" would also match after the setting was deleted and dropped meanwhile
             long _ =
-                    metadata.commit(
+                    call.commit(
                             new RegistryChange.Put(
                                     key, Bytes.EMPTY, /* owner= */ null, RegistryChange.ANY));
-            return replace(name, before, after);
+            return replace(call, name, before, after);
         }
         // the entry of the setting has no condition, but that of the registry has one
         MetadataEntry change =
@@ -124,17 +140,15 @@ public final class SharedSettings {
                         List.of(
                                 new RegistryChange.Put(key, Bytes.EMPTY, /* owner= */ null, seen),
                                 new SetClusterSetting(name, after)));
-        RequestId id = RequestId.create(metadata.nowMicros() / 1_000, random);
-        MetadataEntry once = new CatalogEntry.Once(id, change);
-        if (MetadataCodec.versionOf(once) > view.version()) {
-            set(name, after);
+        if (MetadataCodec.versionOf(change) > view.version()) {
+            long _ = call.commit(new SetClusterSetting(name, after));
             return true;
         }
         try {
-            long _ = metadata.commit(once);
+            long _ = call.commit(change);
             return true;
         } catch (RejectedException refused) {
-            if (refused.outcome().retry() != Retry.NEVER && awaitChange(key, seen)) {
+            if (refused.outcome().retry() != Retry.NEVER && versionOf(key, call.view()) != seen) {
                 return false;
             }
             throw refused;
@@ -144,19 +158,6 @@ public final class SharedSettings {
     private static long versionOf(RegistryKey key, MetadataView view) {
         RegistryValue value = view.registry().value(key);
         return value == null ? RegistryChange.ABSENT : value.changedIndex();
-    }
-
-    /// Waits until this node has the change because of which its own was refused.
-    ///
-    /// @return false if there seems to be none: then a limit is the reason
-    private boolean awaitChange(RegistryKey key, long seen) {
-        try {
-            long untilNanos = System.nanoTime() + MetadataClient.LIMIT.toNanos();
-            return metadata.await(view -> versionOf(key, view) != seen, untilNanos);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     /// Calls the listener with the values of one setting before and after each change; see

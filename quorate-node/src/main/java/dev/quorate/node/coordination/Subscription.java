@@ -1,9 +1,13 @@
 package dev.quorate.node.coordination;
 
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A listener that is called on a virtual thread of its own until the subscription is closed.
 public final class Subscription implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread thread;
 
@@ -23,6 +27,10 @@ public final class Subscription implements AutoCloseable {
                             } catch (InterruptedException _) {
                                 ended.complete(null);
                             } catch (RuntimeException | Error failure) {
+                                LOG.error(
+                                        "Subscription {} ended: its listener has failed",
+                                        name,
+                                        failure);
                                 ended.completeExceptionally(failure);
                             }
                         });

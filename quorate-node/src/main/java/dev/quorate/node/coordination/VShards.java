@@ -1,6 +1,5 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DecisionLog;
 import dev.quorate.metadata.MetadataEntry;
@@ -19,9 +18,7 @@ import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +36,6 @@ public final class VShards {
     private static final String BY_REQUEST = "an operator has requested it";
 
     private final MetadataClient metadata;
-    private final SecureRandom random = new SecureRandom();
 
     private final Supplier<String> whyNotMovable;
 
@@ -251,19 +247,16 @@ public final class VShards {
     /// Creates a group, and starts to move vShards of another one there.
     private GroupId create(
             GroupId like, Function<MetadataView, List<VShardId>> taken, String cause) {
-        long untilNanos = System.nanoTime() + MetadataClient.LIMIT.toNanos();
+        MetadataClient call = metadata.forOneCall();
         while (true) {
             MetadataView view = metadata.view();
             GroupId next = view.routing().nextGroup();
-            RequestId id = RequestId.create(metadata.nowMicros() / 1_000, random);
             try {
-                metadata.commit(
-                        new CatalogEntry.Once(
-                                id, HotGroup.creation(view, like, taken.apply(view), cause)));
+                call.commit(HotGroup.creation(view, like, taken.apply(view), cause));
                 return next;
             } catch (RejectedException refused) {
                 boolean wasLate = metadata.view().surrogateHighWater() != view.surrogateHighWater();
-                if (!wasLate || System.nanoTime() - untilNanos >= 0) {
+                if (!wasLate || !call.limit().isPositive()) {
                     throw refused;
                 }
             }

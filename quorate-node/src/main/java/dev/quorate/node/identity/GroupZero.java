@@ -1,10 +1,13 @@
 package dev.quorate.node.identity;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Access to group 0 for this package. Thread-safe.
@@ -39,6 +42,13 @@ public interface GroupZero {
 
     /// Proposes an entry and waits for the outcome, for some seconds at most.
     Outcome propose(MetadataEntry entry);
+
+    /// Proposes an encoded entry without blocking. The future may complete on a thread that must
+    /// not block.
+    default CompletableFuture<Outcome> submit(Bytes entry, Duration limit) {
+        return CompletableFuture.supplyAsync(
+                () -> propose(MetadataCodec.decode(entry)), Thread::startVirtualThread);
+    }
 
     /// Waits until this node has applied group 0 up to `index` or the limit has passed.
     ///

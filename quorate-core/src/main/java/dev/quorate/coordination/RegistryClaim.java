@@ -1,0 +1,86 @@
+package dev.quorate.coordination;
+
+import dev.quorate.metadata.Leftovers;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryValue;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A value that this node creates in the registry and owns while its session lasts: a place in the
+/// queue of a lock, election or barrier. Its key is never used again.
+final class RegistryClaim {
+    enum State {
+        CREATING,
+        OWNED,
+        ENDED
+    }
+
+    final RegistryKey key;
+    State state = State.CREATING;
+
+    /// The fencing token; 0 until the value is owned.
+    long token;
+
+    /// The holding that the application has for it; 0 for none.
+    long holding;
+
+    /// Why the value was not created; null unless that has failed.
+    CallResult.@Nullable Refused failure;
+
+    private final CoordinationContext context;
+    private final Bytes content;
+    private final long untilNanos;
+    private @Nullable RetriedProposal put;
+
+    RegistryClaim(CoordinationContext context, RegistryKey key, Bytes content, long untilNanos) {
+        this.context = context;
+        this.key = key;
+        this.content = content;
+        this.untilNanos = untilNanos;
+    }
+
+    /// Creates the value, or checks that it is still owned.
+    ///
+    /// @return false if the claim must end
+    boolean advance(boolean hasSession) {
+        RegistryValue value = context.view.registry().value(key);
+        if (state == State.OWNED) {
+            return value != null && value.createdIndex() == token;
+        }
+        if (hasSession && value != null) {
+            state = State.OWNED;
+            token = value.createdIndex();
+            return true;
+        }
+        if (hasSession && put == null) {
+            put = new RetriedProposal(context, entry(), untilNanos);
+        }
+        if (put != null && put.advance() && !put.mayBeApplied()) {
+            failure = put.refusal();
+        } else if (context.isDue(untilNanos)) {
+            failure = PendingCall.TIMED_OUT;
+        }
+        return failure == null;
+    }
+
+    private MetadataEntry entry() {
+        MetadataEntry entry =
+                new RegistryChange.Put(key, content, context.self, RegistryChange.ABSENT);
+        // a late copy would count as another party; other kinds can wait for the session's sweep
+        return key.kind().equals(Leftovers.BARRIER) ? context.once(entry, untilNanos) : entry;
+    }
+
+    /// Whether the value exists, has existed or may still be created.
+    boolean mayExist() {
+        return put != null && put.mayBeApplied();
+    }
+
+    /// Whether the value is owned, and no older one of its name exists.
+    boolean isFirst() {
+        List<RegistryValue> queue = context.queue(key.kind(), key.name());
+        return state == State.OWNED && !queue.isEmpty() && queue.getFirst().key().equals(key);
+    }
+}

@@ -1,0 +1,20 @@
+package dev.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.types.ClusterVersion;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CoordinationRunTest {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void coordinationKeepsItsInvariants(long seed) {
+        Simulation run =
+                Scenario.COORDINATION.play(
+                        new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+
+        assertThat(run.newestView().version()).isEqualTo(ClusterVersion.LATEST);
+        assertThat(run.newestView().catalogEntriesApplied()).isPositive();
+    }
+}

@@ -160,10 +160,19 @@
               <!-- a process per module: its own compiling by the second compiler would never pay -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-Xlint:all,-processing,-requires-automatic,-module,-exports</arg>
+              <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-module,-exports</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <!-- tests use the class path; ModulePathIT runs the modules -->
+              <id>default-testCompile</id>
+              <configuration>
+                <useModulePath>false</useModulePath>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -175,6 +184,7 @@
                  .mvn/maven.config. -->
             <forkCount>1</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
             <argLine>${surefire.args} ${jvm.native}</argLine>
             <environmentVariables>
               <!-- Java takes the encoding of file names from here; a plain shell may not set it. -->
@@ -188,6 +198,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
             <argLine>${surefire.args} ${jvm.native}</argLine>
             <environmentVariables>
               <!-- Java takes the encoding of file names from here; a plain shell may not set it. -->
@@ -314,6 +325,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
+            <configuration>
+              <!-- not in target/, where the scripts look for the program's jar -->
+              <outputDirectory>${project.build.directory}/attached</outputDirectory>
+            </configuration>
             <executions>
               <execution><goals><goal>jar-no-fork</goal></goals></execution>
             </executions>
@@ -326,6 +341,8 @@
               <!-- Maven's own JDK may be too old to read the module descriptors -->
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>
+              <jarOutputDirectory>${project.build.directory}/attached</jarOutputDirectory>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>
               <execution><goals><goal>jar</goal></goals></execution>

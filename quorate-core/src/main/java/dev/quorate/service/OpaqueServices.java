@@ -6,13 +6,11 @@ import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.UnknownCommand;
-import dev.quorate.storage.SnapshotReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.Command;
 
 /// The machine of a group of services, without their classes: for `quorate recover`. It follows
 /// which vShards the group owns, which no result of a service affects, and has none of the data.

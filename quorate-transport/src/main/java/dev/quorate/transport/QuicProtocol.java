@@ -18,8 +18,8 @@ final class QuicProtocol implements LinkProtocol {
         } catch (UnsatisfiedLinkError e) {
             throw new IllegalStateException(
                     "QUIC is not available: the native library for this system and processor is"
-                            + " missing from the class path, or the JVM lacks"
-                            + " --enable-native-access ("
+                        + " missing from the class path, or the JVM lacks --enable-native-access."
+                        + " On the module path, add --add-modules ALL-MODULE-PATH ("
                             + e.getMessage()
                             + ")",
                     e);

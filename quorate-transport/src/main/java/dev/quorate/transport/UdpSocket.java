@@ -1,6 +1,7 @@
 package dev.quorate.transport;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -11,8 +12,9 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.handler.codec.quic.EpollQuicUtils;
+import io.netty.channel.unix.SegmentedDatagramPacket;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
 import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
@@ -108,9 +110,25 @@ final class UdpSocket {
     /// packets together exceed one UDP datagram (`EMSGSIZE`), and all of them are lost.
     static SegmentedDatagramPacketAllocator segments(LinksOptions options) {
         int segments = segmentsPerSend(options.udpPayloadBytes());
-        return segments > 1 && Epoll.isAvailable()
-                ? EpollQuicUtils.newSegmentedAllocator(segments)
-                : SegmentedDatagramPacketAllocator.NONE;
+        if (segments == 1
+                || !Epoll.isAvailable()
+                || !EpollDatagramChannel.isSegmentedDatagramPacketSupported()) {
+            return SegmentedDatagramPacketAllocator.NONE;
+        }
+        // not Netty's EpollQuicUtils, which fails on the module path: its module cannot read
+        // epoll's
+        return new SegmentedDatagramPacketAllocator() {
+            @Override
+            public int maxNumSegments() {
+                return segments;
+            }
+
+            @Override
+            public DatagramPacket newPacket(
+                    ByteBuf buffer, int segmentBytes, InetSocketAddress to) {
+                return new SegmentedDatagramPacket(buffer, segmentBytes, to);
+            }
+        };
     }
 
     static int segmentsPerSend(int payloadBytes) {

@@ -1,0 +1,23 @@
+import org.jspecify.annotations.NullMarked;
+
+/// The admin interface, backups and metrics of a node.
+@NullMarked
+module dev.quorate.admin {
+    requires transitive dev.quorate.node;
+    requires transitive micrometer.core;
+    requires io.helidon.common.configurable;
+    requires io.helidon.common.pki;
+    requires io.helidon.webserver;
+    requires java.net.http;
+    requires jdk.management;
+    requires org.slf4j;
+
+    exports dev.quorate.admin;
+    exports dev.quorate.admin.backup;
+    exports dev.quorate.admin.files;
+    exports dev.quorate.admin.http;
+    exports dev.quorate.admin.metrics;
+
+    opens dev.quorate.admin.http to
+            com.fasterxml.jackson.databind;
+}

@@ -1,0 +1,7 @@
+module acme {
+    requires dev.quorate.admin;
+    requires java.net.http;
+
+    opens acme to
+            com.fasterxml.jackson.databind;
+}

@@ -1,0 +1,25 @@
+import org.jspecify.annotations.NullMarked;
+
+/// The embedding API. An application opens the packages of its commands and states to
+/// `com.fasterxml.jackson.databind`.
+@NullMarked
+module dev.quorate.node {
+    requires transitive dev.quorate.storage;
+    requires transitive dev.quorate.transport;
+    requires transitive com.fasterxml.jackson.databind;
+    requires com.fasterxml.jackson.dataformat.toml;
+    requires com.fasterxml.jackson.datatype.jdk8;
+    requires com.fasterxml.jackson.datatype.jsr310;
+    requires com.fasterxml.jackson.module.paramnames;
+    requires jdk.unsupported;
+    requires org.jctools.core;
+    requires org.slf4j;
+
+    exports dev.quorate.node;
+    exports dev.quorate.node.backup;
+    exports dev.quorate.node.config;
+    exports dev.quorate.node.coordination;
+    exports dev.quorate.node.directory;
+    exports dev.quorate.node.identity;
+    exports dev.quorate.node.recovery;
+}

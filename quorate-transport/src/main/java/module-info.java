@@ -1,0 +1,20 @@
+import org.jspecify.annotations.NullMarked;
+
+/// Encrypted links between nodes, certificates and enrolment.
+@NullMarked
+module dev.quorate.transport {
+    requires transitive dev.quorate.core;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.codec.classes.quic;
+    requires io.netty.common;
+    requires io.netty.handler;
+    requires io.netty.transport;
+    requires io.netty.transport.classes.epoll;
+    requires io.netty.transport.unix.common;
+    requires org.bouncycastle.pkix;
+    requires org.bouncycastle.provider;
+    requires org.slf4j;
+
+    exports dev.quorate.transport;
+}

@@ -194,7 +194,16 @@ final class HostedService {
         touch(key);
     }
 
+    /// Loads a state from a backup into this empty one.
+    void loadWhole(Bytes saved) {
+        state.load(saved);
+        keyIndex = null;
+    }
+
     void remove(VShardId vshard, Command entry) {
+        if (!state.isMovable()) {
+            return; // only a restore asks, into an empty state
+        }
         keyIndex().keys(vshard).forEach(state::remove);
         keyIndex().clear(vshard);
         history.removed(vshard, entry.index());

@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// The keys of one service in a vShard that is being copied. Sends each key once, and again when it
 /// has changed.
 final class ServiceCopy {
-    // kinds of the records in a piece; the last two need cluster version 4
+    // kinds of the records in a piece; the last three need cluster version 4
     private static final int ABSENT = 0;
     private static final int PRESENT = 1;
     private static final int VERSION = 2;
     private static final int CHANGES = 3;
+    private static final int WHOLE = 4;
 
     private final HostedService service;
     private final VShardId vshard;
@@ -123,6 +124,17 @@ final class ServiceCopy {
         return out.text(service.state().name()).text(key).u8(kind);
     }
 
+    /// The piece of a backup with a state that cannot be divided by key.
+    static Bytes whole(HostedService service, Bytes state) {
+        return new BytesWriter()
+                .text(service.state().name())
+                .text("")
+                .u8(WHOLE)
+                .i32(service.version())
+                .bytes(state)
+                .finish();
+    }
+
     /// Stores a record of a piece, whose name of the service was read already.
     static void load(BytesReader in, HostedService service, StateMachine.Command entry) {
         String key = in.text();
@@ -131,6 +143,10 @@ final class ServiceCopy {
             case ABSENT -> service.replace(key, null);
             case PRESENT -> service.replace(key, in.bytes());
             case VERSION -> service.raiseVersion(in.i32(), "an arriving key");
+            case WHOLE -> {
+                service.raiseVersion(in.i32(), "a restored state");
+                service.loadWhole(in.bytes());
+            }
             case CHANGES -> service.receiveChanges(in.bytes(), entry);
             default -> throw new UnknownCommand("a piece of a vShard has a record of kind " + kind);
         }

@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateExport;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
@@ -231,6 +232,16 @@ final class ServiceMachine implements ShardedStateMachine {
     @Override
     public Bytes removing(VShardId vshard) {
         return ServiceShards.removing(vshard);
+    }
+
+    @Override
+    public StateExport openExport() {
+        return new ServicesExport(hosted, services);
+    }
+
+    @Override
+    public List<String> backupFormats() {
+        return ServicesExport.formats(hosted);
     }
 
     // ---- saved states ---------------------------------------------------------------------------

@@ -11,6 +11,7 @@ module dev.quorate.core {
     exports dev.quorate.coordination;
     exports dev.quorate.core;
     exports dev.quorate.enrolment;
+    exports dev.quorate.feed;
     exports dev.quorate.lane;
     exports dev.quorate.metadata;
     exports dev.quorate.placement;

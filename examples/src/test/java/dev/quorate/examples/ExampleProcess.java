@@ -16,7 +16,7 @@ final class ExampleProcess {
     private BufferedReader out;
     private BufferedWriter in;
 
-    private ExampleProcess(Class<?> example, Path directory, int number) {
+    ExampleProcess(Class<?> example, Path directory, int number) {
         this.example = example;
         this.directory = directory;
         this.number = number;

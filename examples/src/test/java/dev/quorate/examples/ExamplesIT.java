@@ -45,9 +45,9 @@ class ExamplesIT {
     }
 
     /// Below the ports that `quorate dev` chooses in tests that run at the same time.
-    private static int freePorts() throws IOException {
-        for (int port = 10_000; port < 12_000; port += 3) {
-            if (isFree(port) && isFree(port + 1) && isFree(port + 2)) {
+    static int freePorts() throws IOException {
+        for (int port = 10_000; port < 12_000; port += 4) {
+            if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
                 return port;
             }
         }

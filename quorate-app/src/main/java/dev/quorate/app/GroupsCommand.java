@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
             GroupsCommand.Split.class,
             GroupsCommand.Merge.class,
             GroupsCommand.Move.class,
+            GroupsCommand.Abort.class,
             ConstrainCommand.class,
         })
 final class GroupsCommand implements Callable<Integer> {
@@ -229,6 +230,29 @@ final class GroupsCommand implements Callable<Integer> {
                     document.moves().stream()
                             .filter(move -> move.from() == group && move.to() == created)
                             .count();
+        }
+    }
+
+    /// `quorate groups abort`.
+    @Command(
+            name = "abort",
+            description = {
+                "Aborts the move of a group's replica to another node, and undoes it.",
+                "The cluster plans the move again if its cause remains: see `quorate why`.",
+            })
+    static final class Abort implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Parameters(paramLabel = "GROUP", description = "The group's number.")
+        private long group;
+
+        @Override
+        public Integer call() {
+            return done(
+                    options,
+                    options.first((client, endpoint) ->
+                                    client.changeGroup(endpoint, group, "abort", Map.of()))
+                            .done());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.NodeInput.Room;
 import dev.quorate.raft.RaftMessage;
+import dev.quorate.session.ResultBudget;
 import dev.quorate.types.GroupId;
 import dev.quorate.wire.PeerMessage;
 import java.util.Set;
@@ -13,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
     private final Set<GroupId> overShare = new TreeSet<>();
     private final Set<GroupId> full = new TreeSet<>();
+    private final ResultBudget results = new ResultBudget();
     private Room room = Room.ENOUGH;
+
+    /// The limits on results that are kept for retries.
+    ResultBudget results() {
+        return results;
+    }
 
     void room(Room now) {
         room = now;

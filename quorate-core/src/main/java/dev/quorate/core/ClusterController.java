@@ -12,6 +12,7 @@ import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementStep;
 import dev.quorate.placement.Rebalancer;
+import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.placement.SilentNodes;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.Raft;
@@ -120,10 +121,7 @@ final class ClusterController {
         Raft raft = zero.raft();
         SilentNodes silence = silence(raft, view);
         List<PlacementStep> steps = placement(view, silence);
-        List<MetadataEntry> entries = new ArrayList<>();
-        if (!steps.isEmpty()) {
-            entries.add(Placement.batch(steps, view.version()));
-        }
+        List<MetadataEntry> entries = new ArrayList<>(ReplicaMoves.entries(view, steps));
         entries.addAll(NodeSteps.next(view, steps, upToDate(raft, silence)));
         MetadataEntry upgrade = Upgrade.next(view);
         if (upgrade != null) {

@@ -1,6 +1,8 @@
 package dev.quorate.core;
 
 import dev.quorate.raft.RaftEffect;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 
 /// The services that a replica uses of the node that hosts it.
 interface GroupHost {
@@ -15,4 +17,7 @@ interface GroupHost {
 
     /// Called when the group has removed this replica.
     void removed(GroupReplica group);
+
+    /// Called when a transfer of leadership that was requested on this node has succeeded.
+    void transferred(GroupId group, NodeId leader, long term);
 }

@@ -14,6 +14,7 @@ import dev.quorate.raft.RaftEffect;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.session.KeptResults;
 import dev.quorate.shard.Tick;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -46,7 +47,7 @@ final class GroupReplica {
     private boolean tickProposed;
     private Tick lastTick = Tick.TIME;
     private boolean led;
-    private int remembered;
+
     private @Nullable String halted;
     private @Nullable String applyStopped;
     // the entry before which the state machine is suspended
@@ -124,11 +125,6 @@ final class GroupReplica {
     /// Whether the replica is on this node and takes part in its group.
     boolean works() {
         return halted == null && !gone;
-    }
-
-    /// Number of results of earlier writes that its state machine keeps.
-    int remembered() {
-        return remembered;
     }
 
     @Nullable NodeId leader() {
@@ -253,10 +249,12 @@ final class GroupReplica {
     }
 
     /// Handles the result of applied entries up to `index`.
-    void applied(long index, Results results, long nextTickMicros, int nowRemembered) {
+    void applied(long index, Results results, long nextTickMicros, KeptResults kept) {
         tickAtMicros = nextTickMicros;
         tickProposed = false;
-        remembered = nowRemembered;
+        if (!gone) {
+            turn.admission().results().update(id(), kept);
+        }
         for (List<Entry> batch = lane.done(index); batch != null; batch = lane.done(index)) {
             if (works()) {
                 settle(batch, index, results);
@@ -401,6 +399,7 @@ final class GroupReplica {
     /// Ends the replica on this node.
     void leave() {
         gone = true;
+        turn.admission().results().update(id(), KeptResults.NONE);
         host.ended(this);
         requests.failAll(this, "this node no longer holds a replica of " + id());
     }
@@ -491,7 +490,11 @@ final class GroupReplica {
         if (leader != null) {
             requests.leaderKnown(id());
             if (!leader.replica().equals(record.self())) {
-                changes.completedBy(leader.node()).forEach(this::complete);
+                List<Request> transfers = changes.completedBy(leader.node());
+                if (!transfers.isEmpty()) {
+                    host.transferred(id(), leader.node(), changed.term());
+                }
+                transfers.forEach(this::complete);
             }
         }
     }

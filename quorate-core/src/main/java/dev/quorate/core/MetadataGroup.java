@@ -16,12 +16,14 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.session.KeptResults;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// State machine of group 0. It runs inside the node, not on a lane, because the node itself acts
@@ -38,6 +40,7 @@ final class MetadataGroup implements Applier, MetadataListener {
     private final CacheApplier applier = new CacheApplier(cache, this);
     private final TreeMap<Long, MetadataOutcome> decisions = new TreeMap<>();
 
+    private final TreeSet<Long> ignored = new TreeSet<>();
     private final int saveEvery;
     private @Nullable MetadataSnapshot found;
     private LogPosition position = LogPosition.ZERO;
@@ -128,6 +131,7 @@ final class MetadataGroup implements Applier, MetadataListener {
         if (!before.equals(view())) {
             changed(before, view());
         }
+        turn.emit(new NodeEffect.MetadataApplied(List.of(), cache.state()));
     }
 
     /// Saves the state if enough entries were applied since it was last saved.
@@ -203,6 +207,11 @@ final class MetadataGroup implements Applier, MetadataListener {
         decisions.put(index, outcome);
     }
 
+    @Override
+    public void ignored(long index) {
+        ignored.add(index);
+    }
+
     /// Applies synchronously, but reports to the replica only in [#finish], because the replica is
     /// in the middle of a step.
     @Override
@@ -212,6 +221,7 @@ final class MetadataGroup implements Applier, MetadataListener {
             Bytes data = entry.kind() == Entry.Kind.COMMAND ? entry.payload() : Bytes.EMPTY;
             committed.add(new CommittedEntry(entry.index(), entry.stampMicros(), data));
         }
+        long before = cache.appliedIndex();
         batchOf = group;
         batchEnd = entries.getLast().index();
         try {
@@ -220,11 +230,29 @@ final class MetadataGroup implements Applier, MetadataListener {
             batchEnd = stopped.index() - 1;
             batchFailure = stopped.getMessage();
         }
+        announce(committed, before);
         for (Entry entry : entries) {
             if (entry.index() > position.index() && entry.index() <= batchEnd) {
                 position = entry.position();
                 stampMicros = entry.stampMicros();
             }
+        }
+    }
+
+    /// Emits the entries that were new, for the application's appliers.
+    private void announce(List<CommittedEntry> entries, long after) {
+        List<CommittedEntry> applied = new ArrayList<>();
+        for (CommittedEntry entry : entries) {
+            if (entry.index() > after && entry.index() <= cache.appliedIndex()) {
+                applied.add(
+                        ignored.remove(entry.index())
+                                ? new CommittedEntry(
+                                        entry.index(), entry.stampMicros(), Bytes.EMPTY)
+                                : entry);
+            }
+        }
+        if (!applied.isEmpty()) {
+            turn.emit(new NodeEffect.MetadataApplied(applied, cache.state()));
         }
     }
 
@@ -239,7 +267,7 @@ final class MetadataGroup implements Applier, MetadataListener {
         batchOf = null;
         String failure = batchFailure;
         batchFailure = null;
-        group.applied(batchEnd, this::outcome, Long.MAX_VALUE, 0);
+        group.applied(batchEnd, this::outcome, Long.MAX_VALUE, KeptResults.NONE);
         decisions.clear();
         if (failure != null) {
             group.applyFailed(failure);

@@ -1,28 +1,39 @@
 package dev.quorate.core;
 
 import dev.quorate.api.ReadLevel;
-import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingChange;
-import dev.quorate.raft.Configuration;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reports to group 0 what the logs of the groups led here have decided (rule R17): their
-/// configurations, and which replicas have lost their data.
+/// configurations, moves and transfers, and which replicas have lost their data.
 ///
 /// Level-triggered: a report is repeated until group 0 contains it.
 final class MetadataReports {
     private static final long REPEAT_NANOS = 1_000_000_000;
 
+    private static final int TRANSFER_ATTEMPTS = 10;
+
     private record Key(GroupId group, long what) {}
 
+    private record Sent(MetadataEntry entry, long atNanos) {}
+
+    private record Transfer(RoutingChange.LeadershipTransfer entry, long dueNanos, int attempts) {}
+
     private final Turn turn;
+    private final Map<GroupId, Sent> progress = new TreeMap<>();
+    private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
     private final Map<Key, Long> sentNanos =
             new TreeMap<>((a, b) ->
                     a.group.equals(b.group)
@@ -33,20 +44,47 @@ final class MetadataReports {
         this.turn = turn;
     }
 
-    /// The configuration report of a group led here; null if none is due.
+    /// The report on a group led here; null if the same one was sent recently.
     ///
-    /// @param index of the committed configuration in force
-    @Nullable Bytes configuration(GroupInfo known, long index, Configuration configuration) {
-        if (index < 1 || index <= known.configIndex() || !isDue(new Key(known.id(), -1))) {
+    /// @param entry what group 0 lacks; null for nothing
+    @Nullable Bytes progress(GroupId group, @Nullable MetadataEntry entry) {
+        if (entry == null) {
+            progress.remove(group);
             return null;
         }
-        return encoded(
-                new RoutingChange.ReportConfiguration(
-                        known.id(),
-                        index,
-                        configuration.voters(),
-                        configuration.outgoing(),
-                        configuration.learners()));
+        Sent last = progress.get(group);
+        if (last != null
+                && last.entry.equals(entry)
+                && turn.now().nanos() - last.atNanos < REPEAT_NANOS) {
+            return null;
+        }
+        progress.put(group, new Sent(entry, turn.now().nanos()));
+        return encoded(entry);
+    }
+
+    /// Queues the report of a transfer.
+    void transferred(RoutingChange.LeadershipTransfer transfer) {
+        transfers.add(new Transfer(transfer, turn.now().nanos(), TRANSFER_ATTEMPTS));
+    }
+
+    /// The reports of transfers that are due. They are only hints, so their retries are limited.
+    List<Bytes> transfers(MetadataView view) {
+        if (transfers.isEmpty()) {
+            return List.of();
+        }
+        List<Bytes> due = new ArrayList<>();
+        for (int left = transfers.size(); left > 0; left--) {
+            Transfer next = transfers.remove();
+            if (turn.now().nanos() - next.dueNanos < 0) {
+                transfers.add(next);
+            } else if (next.attempts > 0 && !view.decisions().contains(Decision.of(next.entry))) {
+                due.add(encoded(next.entry));
+                transfers.add(
+                        new Transfer(
+                                next.entry, turn.now().nanos() + REPEAT_NANOS, next.attempts - 1));
+            }
+        }
+        return due;
     }
 
     /// The quarantine report of a replica of this node; null if it was sent recently.

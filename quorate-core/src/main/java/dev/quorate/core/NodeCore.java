@@ -121,6 +121,12 @@ public final class NodeCore {
         checker.compareStatesEvery(interval);
     }
 
+    /// Sets the memory for results that are kept for retries ([ResultBudget#limit]). Called before
+    /// the first step, if at all.
+    public void keepResultsUpTo(long bytes) {
+        turn.admission().results().limit(bytes);
+    }
+
     /// The latest monotonic time at which [NodeInput.Wakeup] must be stepped.
     public long nextDeadlineNanos() {
         long deadline = requests.nextDeadlineNanos();

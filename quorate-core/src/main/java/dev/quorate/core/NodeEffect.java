@@ -3,6 +3,8 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.check.CheckMessage;
+import dev.quorate.metadata.CommittedEntry;
+import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.raft.Configuration;
@@ -213,6 +215,13 @@ public sealed interface NodeEffect {
 
     /// The metadata view changed; readers use `after` from now on.
     record MetadataChanged(MetadataView before, MetadataView after) implements NodeEffect {}
+
+    /// Group 0 has advanced on this node, also if its view is the same except for the index.
+    ///
+    /// @param entries what led to `state`, without the data of ignored entries; none if the state
+    ///   is from a snapshot
+    record MetadataApplied(List<CommittedEntry> entries, MetadataState state)
+            implements NodeEffect {}
 
     /// The leader of a group changed, as far as this node knows.
     ///

@@ -9,6 +9,7 @@ import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.KeptResults;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -88,9 +89,13 @@ public sealed interface NodeInput {
     /// @param results one per [Entry.Kind#COMMAND] and [Entry.Kind#SESSION_COMMAND] entry of the
     ///   batch, in order
     /// @param tickAtMicros log time at which it needs a tick; [Long#MAX_VALUE] for never
-    /// @param remembered number of results of earlier writes that it keeps
+    /// @param remembered the results of earlier writes that it keeps
     record Applied(
-            GroupId group, long index, List<EntryResult> results, long tickAtMicros, int remembered)
+            GroupId group,
+            long index,
+            List<EntryResult> results,
+            long tickAtMicros,
+            KeptResults remembered)
             implements NodeInput {}
 
     /// The state machine has answered.

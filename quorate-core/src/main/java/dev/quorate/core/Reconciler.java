@@ -3,6 +3,9 @@ package dev.quorate.core;
 import dev.quorate.check.CheckTable;
 import dev.quorate.check.Repair;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MigrationStateTable;
+import dev.quorate.metadata.RoutingChange;
+import dev.quorate.placement.MoveProgress;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftInput;
@@ -12,10 +15,11 @@ import dev.quorate.types.Member;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Moves the groups led here towards the members that group 0 assigns, one step per heartbeat, and
-/// reports their configurations and this node's quarantined replicas to group 0.
+/// reports their progress and this node's quarantined replicas to group 0.
 final class Reconciler {
     /// A group that matches group 0 and has reported so. Its heartbeats, which are many, need no
     /// further check until one of the two objects is replaced.
@@ -67,30 +71,63 @@ final class Reconciler {
         if (group.id().equals(GroupId.METADATA) && group.reads().appliedTerm() != raft.term()) {
             return; // changes of an earlier leader may not be applied yet and would be undone
         }
+        List<Member> answering = raft.answering(turn.now());
+        MoveProgress progress = progress(group, info, answering);
+        report(reports.progress(group.id(), progress.report()));
         if (info.configIndex() < raft.configurationIndex()) {
             // A change waits until group 0 shows this very configuration: an older view may request
             // what is long done, and a newer one may have released a node that the change would
             // name again.
-            report(reports.configuration(info, raft.configurationIndex(), current));
+
             return;
         }
         if (MembershipPlan.isSettled(info, current)) {
-            settled.put(group.id(), new Settled(info, current));
+            if (progress.report() == null) {
+                settled.put(group.id(), new Settled(info, current));
+            }
             return;
         }
         Repair repair = new CheckTable(metadata.view()).repair(group.id());
         if (group.awaitsRepair() || (repair != null && repair.needsSource())) {
             return; // a change could remove the only replica with a usable state
         }
-        List<Member> answering = raft.answering(turn.now());
-        // a member that does not answer keeps counting as caught up while the log does not grow
-        List<Member> promotable = raft.promotable().stream().filter(answering::contains).toList();
-        MembershipPlan.Step next = MembershipPlan.next(info, current, promotable, answering);
+        MembershipPlan.Step next =
+                MembershipPlan.next(info, current, progress.promotable(), answering);
         if (next != null) {
             group.step(
                     new RaftInput.ChangeMembers(
                             Requests.NODE_ITSELF, next.voters(), next.learners()));
         }
+    }
+
+    private MoveProgress progress(GroupReplica group, GroupInfo info, List<Member> answering) {
+        Raft raft = group.raft();
+        Configuration current = raft.configuration();
+        return new MoveProgress(
+                metadata.view(),
+                info,
+                new GroupInfo.Configuration(
+                        raft.configurationIndex(),
+                        current.voters(),
+                        current.outgoing(),
+                        current.learners()),
+                Objects.requireNonNull(raft.leader()),
+                raft.term(),
+                // a member that does not answer keeps counting as caught up while the log does not
+                // grow
+                raft.promotable().stream().filter(answering::contains).toList());
+    }
+
+    /// A transfer that was requested on this node has succeeded.
+    void transferred(RoutingChange.LeadershipTransfer transfer) {
+        if (metadata.view().version() >= MigrationStateTable.VERSION) {
+            reports.transferred(transfer);
+        }
+    }
+
+    /// Sends the reports that are due about transfers.
+    void reportTransfers() {
+        reports.transfers(metadata.view()).forEach(this::report);
     }
 
     /// Whether a group is led here and has the members that group 0 assigns.

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.check.CheckTable;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RoutingChange;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftConfig;
@@ -11,6 +12,7 @@ import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.Restored;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.wire.PeerMessage;
 import java.util.ArrayDeque;
@@ -237,6 +239,7 @@ final class ReplicaRegistry implements GroupHost {
             }
             replicas.plan(group);
         }
+        reconciler.reportTransfers();
         reconcile();
         create();
         destroy();
@@ -495,5 +498,10 @@ final class ReplicaRegistry implements GroupHost {
             turn.emit(new NodeEffect.Dismissed("it was drained or declared lost, and was removed"));
         }
         mustReconcile = true; // group 0 may have removed the replica already
+    }
+
+    @Override
+    public void transferred(GroupId group, NodeId leader, long term) {
+        reconciler.transferred(new RoutingChange.LeadershipTransfer(group, leader, term));
     }
 }

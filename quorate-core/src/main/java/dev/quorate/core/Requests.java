@@ -4,12 +4,11 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.check.CheckEntry;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
 import dev.quorate.raft.RaftEffect;
-import dev.quorate.shard.ShardChange;
+import dev.quorate.session.SessionCommand;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
@@ -129,27 +128,35 @@ final class Requests {
     }
 
     private void routeHere(Request request, GroupReplica group) {
-        String shortage = turn.admission().shortage(request.group());
         if (request.kind() == Kind.READ) {
             group.read(request);
         } else if (!group.raft().takesProposals()) {
             request.parked(turn.now().nanos());
-        } else if (shortage != null) {
-            refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
-        } else if (request.kind() == Kind.SESSION_WRITE
-                && !ShardChange.isOne(request.payload())
-                && !CheckEntry.isOne(request.payload())
-                && group.remembered() >= limits.rememberedMax()) {
-            refuse(
-                    request,
-                    Code.OVERLOADED,
-                    Retry.LATER,
-                    null,
-                    "%s already keeps the results of %d session writes; try again later"
-                            .formatted(request.group(), group.remembered()));
         } else {
-            group.propose(request);
+            String shortage = shortage(request);
+            if (shortage == null) {
+                group.propose(request);
+            } else {
+                refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
+            }
         }
+    }
+
+    /// Why there is no room for a write or its result; null if there is.
+    private @Nullable String shortage(Request write) {
+        String disk = turn.admission().shortage(write.group());
+        if (disk != null
+                || write.kind() != Kind.SESSION_WRITE
+                || !SessionCommand.isOne(write.payload())) {
+            return disk;
+        }
+        return turn.admission()
+                .results()
+                .refusal(
+                        write.group(),
+                        SessionCommand.keyOf(write.payload()),
+                        limits.rememberedMax(),
+                        turn.now().wallMicros());
     }
 
     /// Whether this follower may answer the read after asking its leader for the read index.

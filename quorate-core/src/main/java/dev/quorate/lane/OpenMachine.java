@@ -186,7 +186,7 @@ final class OpenMachine {
                             applied.index(),
                             List.copyOf(results.subList(next, next + count)),
                             tickAtMicros,
-                            sessions.remembered()));
+                            sessions.kept()));
             next += count;
         }
         appliedMicros = batches.getLast().entries().getLast().stampMicros();

@@ -34,6 +34,17 @@ public final class CacheApplier implements MetadataApplier {
         return cache.appliedIndex();
     }
 
+    @Override
+    public void install(MetadataState state) {
+        if (state.index() > cache.appliedIndex()) {
+            MetadataView before = cache.view();
+            cache.install(state);
+            if (!before.sameFacts(cache.view())) {
+                listener.changed(before, cache.view());
+            }
+        }
+    }
+
     private void applyNew(CommittedEntry entry) {
         MetadataApplyStopped cause = stopped;
         // a snapshot may have advanced the state beyond the entry
@@ -53,12 +64,18 @@ public final class CacheApplier implements MetadataApplier {
         if (step.outcome() instanceof MetadataOutcome.Applied) {
             cache.record(entry.index(), decoded);
         }
-        if (!before.sameFacts(cache.view())) {
+        boolean isChanged = !before.sameFacts(cache.view());
+        if (isChanged) {
             listener.changed(before, cache.view());
         }
         // a repeated proposal is applied without an effect
         if (before.catalogEntriesApplied() < cache.view().catalogEntriesApplied()) {
             announce(entry, decoded);
+        }
+        boolean isRepeated =
+                decoded instanceof CatalogEntry.Once once && before.catalog().hasApplied(once.id());
+        if (!isChanged && (isRepeated || step.outcome() instanceof MetadataOutcome.Rejected)) {
+            listener.ignored(entry.index());
         }
         listener.decided(entry.index(), step.outcome());
     }

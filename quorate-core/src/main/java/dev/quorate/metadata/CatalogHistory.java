@@ -68,7 +68,8 @@ public final class CatalogHistory {
     /// Whether the catalog has a change after an index. A checkpoint from before cluster version 4
     /// counts as one.
     public boolean hasChangedAfter(long index) {
-        return index < begins - gap || (index < Long.MAX_VALUE && !entriesAfter(index).isEmpty());
+        return index < begins - gap
+                || (index < Long.MAX_VALUE && !entriesAfter(index, 1).isEmpty());
     }
 
     long gap() {
@@ -100,6 +101,12 @@ public final class CatalogHistory {
                             batch.unknown());
             case MetadataEntry other -> other;
         };
+    }
+
+    /// The first `limit` of [#entriesAfter(long)].
+    public List<CommittedEntry> entriesAfter(long index, int limit) {
+        int[] left = {limit};
+        return entries.valuesFrom(index + 1, _ -> left[0]-- > 0);
     }
 
     /// The proposals that were applied and have not expired.

@@ -19,7 +19,7 @@ public sealed interface Compensation {
     /// Restores the node as the hint for the group's leader.
     record RestoreLeaderHint(GroupId group, NodeId node) implements Compensation {}
 
-    /// Removes the forwarding stubs of the vShard from all nodes.
+    /// Has no effect and is never proposed: moves leave no forwarding stubs.
     record RemoveGhostStub(VShardId vshard) implements Compensation {}
 
     /// Restores the group's earlier placement.
@@ -48,6 +48,10 @@ public sealed interface Compensation {
             case CUTOVER, COMPLETE -> {
                 return List.of();
             }
+        }
+        if (origin.priorMembers().size() == 1) {
+            // the target may be the only assigned member; restoring the placement removes it
+            steps.removeIf(step -> !(step instanceof RestoreLeaderHint));
         }
         if (!origin.priorMembers().isEmpty()) {
             steps.add(new RestorePlacement(origin.group(), origin.priorMembers()));

@@ -22,7 +22,7 @@ public record Decision(
     /// The cluster version from which on decisions are recorded.
     public static final int VERSION = ClusterVersion.V3;
 
-    private static final int CAUSE_LENGTH_MAX = 300;
+    static final int CAUSE_LENGTH_MAX = 300;
     private static final int GROUPS_MAX = 2;
     private static final int NODES_MAX = 2;
 
@@ -42,6 +42,17 @@ public record Decision(
     /// A decision about replicas.
     public static Decision onReplicas(GroupId group, List<NodeId> nodes, String cause) {
         return new Decision(List.of(group), List.of(), nodes, cause, UnknownFields.NONE);
+    }
+
+    /// The record that an applied report of a transfer leaves.
+    public static Decision of(RoutingChange.LeadershipTransfer transfer) {
+        return onReplicas(
+                transfer.group(),
+                List.of(transfer.leader()),
+                "leadership was transferred to "
+                        + transfer.leader()
+                        + " in term "
+                        + transfer.term());
     }
 
     /// A decision to move vShards between groups.

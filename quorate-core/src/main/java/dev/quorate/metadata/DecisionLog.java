@@ -39,6 +39,11 @@ public record DecisionLog(List<Row> rows) {
         }
     }
 
+    /// Whether one of the kept decisions equals this one.
+    public boolean contains(Decision decision) {
+        return rows.stream().anyMatch(row -> row.decision.equals(decision));
+    }
+
     DecisionLog with(Row row) {
         List<Row> next = new ArrayList<>(rows);
         boolean moves = row.movesVShards();

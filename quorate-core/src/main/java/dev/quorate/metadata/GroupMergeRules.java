@@ -54,6 +54,7 @@ final class GroupMergeRules {
             return new Rejected(CONFLICT, group + " still has vShards");
         }
         draft.routing = draft.routing.without(group, draft.index);
+        MigrationRules.supersede(draft, group, "the group was merged into another one");
         draft.vshardMoves =
                 draft.vshardMoves
                         .withoutMergeOf(group)

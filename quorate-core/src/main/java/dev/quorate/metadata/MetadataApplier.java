@@ -7,8 +7,16 @@ public interface MetadataApplier {
     /// Applies the entries. Entries that were applied before are ignored, so any part of the log
     /// may be delivered again, in batches of any size.
     ///
-    /// @return the highest index applied so far
+    /// @return the highest index applied so far; a node delivers the entries after it again
     /// @throws MetadataApplyStopped if this build cannot decode an entry; all earlier ones are
     ///   applied
     long apply(List<CommittedEntry> entries);
+
+    /// Replaces everything applied so far by a newer state; the next entry is the one after
+    /// [MetadataState#index()]. A node calls it for a new applier, and for one whose next entries
+    /// it no longer keeps.
+    ///
+    /// The default ignores the state. That suits only appliers that can do without the skipped
+    /// entries, such as one that writes a log.
+    default void install(MetadataState state) {}
 }

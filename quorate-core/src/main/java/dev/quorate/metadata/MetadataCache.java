@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A node's copy of the state of group 0, with recent changes and hints about leaders, which are
 /// not part of the replicated state.
 ///
-/// Not thread-safe: one owner. The views it hands out are immutable.
+/// One thread owns it. Others may call [#view], [#state] and [#appliedIndex].
 public final class MetadataCache {
     /// Number of changes of each kind that are kept; older ones are dropped.
     public static final int HISTORY_MAX = 1024;
@@ -20,7 +20,7 @@ public final class MetadataCache {
     /// A change and the index of its entry.
     public record Recorded<T>(long index, T change) {}
 
-    private MetadataState state = MetadataState.EMPTY;
+    private volatile MetadataState state = MetadataState.EMPTY;
     private final Deque<Recorded<TopologyChange>> topologyHistory = new ArrayDeque<>();
     private final Deque<Recorded<RoutingChange>> routingHistory = new ArrayDeque<>();
     private final Map<GroupId, LeaderHint> hints = new HashMap<>();

@@ -102,6 +102,13 @@ final class MetadataDraft {
         return base.withMigrations(table);
     }
 
+    /// Adds an event to the decisions, for `quorate why`, unless a repeated report has added it.
+    void explain(Decision event) {
+        if (version >= MigrationStateTable.VERSION && !decisions.contains(event)) {
+            decisions = decisions.with(new DecisionLog.Row(index, nowMicros, event));
+        }
+    }
+
     /// Marks a migration as failed if the entry is rejected because of its damaged checkpoint.
     void failMigration(UUID id) {
         damagedMigrations.add(id);

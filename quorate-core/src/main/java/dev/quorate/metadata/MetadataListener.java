@@ -12,6 +12,9 @@ public interface MetadataListener {
     /// for each change, children of batches in order.
     default void catalogChanged(CatalogChange change) {}
 
+    /// An entry was rejected, or repeats a [CatalogEntry.Once]: its content must not be acted on.
+    default void ignored(long index) {}
+
     /// An entry was applied or rejected: the outcome for its proposer. Called at most once for each
     /// index.
     default void decided(long index, MetadataOutcome outcome) {}

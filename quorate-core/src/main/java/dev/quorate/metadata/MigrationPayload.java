@@ -9,7 +9,8 @@ import java.util.List;
 /// The content of a checkpoint. The first one of a move contains everything that any driver needs
 /// to continue or undo it.
 public sealed interface MigrationPayload {
-    /// The vShard that is the reason for the move.
+    /// The first vShard of the group when the move began, or vShard 0 if it had none. For display:
+    /// the replica moves with all vShards of its group.
     VShardId vshard();
 
     /// The phase of the checkpoint.
@@ -17,6 +18,7 @@ public sealed interface MigrationPayload {
 
     /// The target becomes a learner next.
     ///
+    /// @param source the node whose replica is replaced; the target if a replica is only added
     /// @param writePauseBudgetMicros maximum time for which writes may be paused
     /// @param startedAtMicros start time, for display
     /// @param priorMembers the group's assigned members before the move, restored by an abort;
@@ -68,7 +70,9 @@ public sealed interface MigrationPayload {
         }
     }
 
-    /// Leadership is transferred next.
+    /// The source leads, and hands over as the voters are swapped.
+    ///
+    /// @param newLeader the preferred leader
     record LeadershipTransfer(
             VShardId vshard, boolean targetIsVoter, NodeId newLeader, GroupId group)
             implements MigrationPayload {
@@ -78,7 +82,7 @@ public sealed interface MigrationPayload {
         }
     }
 
-    /// Routing has been changed.
+    /// The group has reported the swap of its voters, so the source's data is deleted.
     record Cutover(VShardId vshard, NodeId newLeader, GroupId group) implements MigrationPayload {
         @Override
         public MigrationPhase phase() {

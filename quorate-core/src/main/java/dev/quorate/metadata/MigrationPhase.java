@@ -10,11 +10,11 @@ public enum MigrationPhase {
     ADD_LEARNER(1),
     /// The target receives the log.
     CATCH_UP(2),
-    /// The target becomes a voter next.
+    /// The target has caught up, and replaces the source as a voter next.
     PROMOTE_LEARNER(3),
-    /// Leadership is transferred next.
+    /// The source leads, and hands over as the voters are swapped. Skipped if another node leads.
     LEADERSHIP_TRANSFER(4),
-    /// Routing has been changed; the move cannot be aborted any more.
+    /// The group has reported the swap of its voters; the move cannot be aborted any more.
     CUTOVER(5),
     /// The move is complete.
     COMPLETE(6);

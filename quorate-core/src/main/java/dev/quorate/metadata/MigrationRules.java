@@ -14,7 +14,9 @@ import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for the checkpoints and aborts of replica moves.
@@ -76,13 +78,16 @@ final class MigrationRules {
 
     private static @Nullable Rejected originRefusal(
             MetadataDraft draft, MigrationPayload.AddLearner origin) {
-        MigrationStateTable.Row other = draft.migrations.rowOf(origin.vshard());
+        MigrationStateTable.Row other =
+                isPerGroup(draft)
+                        ? draft.migrations.rowOf(origin.group())
+                        : draft.migrations.rowOf(origin.vshard());
         if (other != null) {
+            Object subject = isPerGroup(draft) ? origin.group() : origin.vshard();
             return new Rejected(
-                    CONFLICT,
-                    origin.vshard() + " is already being moved by migration " + other.id());
+                    CONFLICT, subject + " is already being moved by migration " + other.id());
         }
-        if (draft.vshardMoves.row(origin.vshard()) != null) {
+        if (!isPerGroup(draft) && draft.vshardMoves.row(origin.vshard()) != null) {
             return new Rejected(CONFLICT, origin.vshard() + " is moving to another group");
         }
         if (draft.migrations.rows().size() >= MigrationStateTable.ROWS_MAX) {
@@ -130,17 +135,20 @@ final class MigrationRules {
                             + " in attempt "
                             + row.attempt());
         }
-        if (distance > 1) {
+        boolean skipsTransfer =
+                isPerGroup(draft)
+                        && row.phase() == MigrationPhase.PROMOTE_LEARNER
+                        && change.phase() == MigrationPhase.CUTOVER;
+        if (distance > 1 && !skipsTransfer) {
             return new Rejected(
                     ILLEGAL_EDGE,
                     "migration " + row.id() + " is " + row.phase() + ", not yet " + change.phase());
         }
-        draft.migrations =
-                change.phase() == MigrationPhase.COMPLETE
-                        ? draft.migrations.without(
-                                row.id(),
-                                new MigrationStateTable.Ended(row.id(), true, "", draft.index))
-                        : draft.migrations.with(row(draft, change, row.origin()));
+        if (change.phase() == MigrationPhase.COMPLETE) {
+            end(draft, row, /* reason= */ null, "is complete");
+        } else {
+            draft.migrations = draft.migrations.with(row(draft, change, row.origin()));
+        }
         return MetadataDraft.APPLIED;
     }
 
@@ -176,18 +184,69 @@ final class MigrationRules {
                     ILLEGAL_EDGE,
                     "migration " + row.id() + " is " + row.phase() + " and can only be completed");
         }
+        String undone = change.compensations().isEmpty() ? "" : " and undone";
+        end(draft, row, change.reason(), "was aborted in " + row.phase() + undone);
+        GroupInfo zero = draft.routing.group(GroupId.METADATA);
         for (Compensation compensation : change.compensations()) {
             MetadataOutcome outcome = compensate(draft, compensation);
             if (outcome instanceof Rejected) {
                 return outcome;
             }
         }
+        return isPerGroup(draft)
+                ? keepsReplicas(zero, draft.routing.group(GroupId.METADATA))
+                : MetadataDraft.APPLIED;
+    }
+
+    /// A node stops when its replica of group 0 is removed, so no compensation may remove one.
+    private static MetadataOutcome keepsReplicas(
+            @Nullable GroupInfo before, @Nullable GroupInfo after) {
+        if (before != null && after != null) {
+            for (Member member :
+                    Stream.concat(before.members().stream(), before.listeners().stream())
+                            .toList()) {
+                if (!member.equals(after.replicaOn(member.node()))) {
+                    return new Rejected(CONFLICT, member.node() + " would lose its replica of g0");
+                }
+            }
+        }
+        return MetadataDraft.APPLIED;
+    }
+
+    /// Ends the group's move, if it has one, because what it was to reach is no longer wanted.
+    static void supersede(MetadataDraft draft, GroupId group, String reason) {
+        MigrationStateTable.Row row = draft.migrations.rowOf(group);
+        if (row != null && isPerGroup(draft)) {
+            end(draft, row, reason, "has ended in " + row.phase());
+        }
+    }
+
+    /// @param reason why it did not complete; null if it did
+    private static void end(
+            MetadataDraft draft, MigrationStateTable.Row row, @Nullable String reason, String how) {
         draft.migrations =
                 draft.migrations.without(
                         row.id(),
                         new MigrationStateTable.Ended(
-                                row.id(), false, change.reason(), draft.index));
-        return MetadataDraft.APPLIED;
+                                row.id(),
+                                reason == null,
+                                reason == null ? "" : reason,
+                                draft.index));
+        if (isPerGroup(draft)) {
+            MigrationPayload.AddLearner origin = row.origin();
+            String text = "the move to " + origin.target() + " " + how;
+            if (reason != null
+                    && text.length() + 2 + reason.length() <= Decision.CAUSE_LENGTH_MAX) {
+                text += ": " + reason;
+            }
+            List<NodeId> nodes = Stream.of(origin.source(), origin.target()).distinct().toList();
+            draft.apply(Decision.onReplicas(origin.group(), nodes, text), 0);
+        }
+    }
+
+    /// Earlier cluster versions tie a move to a vShard.
+    private static boolean isPerGroup(MetadataDraft draft) {
+        return draft.version >= MigrationStateTable.VERSION;
     }
 
     private static MetadataOutcome compensate(MetadataDraft draft, Compensation compensation) {
@@ -227,9 +286,13 @@ final class MigrationRules {
         if (rest.isEmpty()) {
             return new Rejected(INVALID, id + " would have no member without " + node);
         }
-        if (rest.size() < group.members().size()) {
-            draft.routing =
-                    draft.routing.with(group.withPlacement(rest, group.listeners(), draft.index));
+        Member withdrawn = group.memberOn(node);
+        if (withdrawn != null) {
+            List<Member> listeners = new ArrayList<>(group.listeners());
+            if (isPerGroup(draft) && id.equals(GroupId.METADATA)) {
+                listeners.add(withdrawn);
+            }
+            draft.routing = draft.routing.with(group.withPlacement(rest, listeners, draft.index));
         }
         return MetadataDraft.APPLIED;
     }

@@ -1,6 +1,8 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param rows moves in progress, in the order of their start
 /// @param ended oldest first, at most [#ENDED_MAX]
 public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
+    /// The cluster version from which on replica moves have checkpoints, one move per group.
+    public static final int VERSION = ClusterVersion.V4;
+
     /// No moves.
     public static final MigrationStateTable EMPTY = new MigrationStateTable(List.of(), List.of());
 
@@ -53,7 +58,7 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
             }
         }
 
-        /// The vShard that is the reason for the move.
+        /// See [MigrationPayload#vshard()].
         public VShardId vshard() {
             return origin.vshard();
         }
@@ -81,10 +86,10 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
             throw new IllegalArgumentException("too many moves");
         }
         Set<UUID> ids = new HashSet<>();
-        Set<VShardId> vshards = new HashSet<>();
+
         for (Row row : rows) {
-            if (!ids.add(row.id()) || !vshards.add(row.vshard())) {
-                throw new IllegalArgumentException("a move or a vShard is listed twice");
+            if (!ids.add(row.id())) {
+                throw new IllegalArgumentException("a move is listed twice: " + row.id());
             }
         }
         for (Ended gone : ended) {
@@ -108,6 +113,16 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
     public @Nullable Row rowOf(VShardId vshard) {
         for (Row row : rows) {
             if (row.vshard().equals(vshard)) {
+                return row;
+            }
+        }
+        return null;
+    }
+
+    /// The move of a replica of the group; null for none.
+    public @Nullable Row rowOf(GroupId group) {
+        for (Row row : rows) {
+            if (row.origin().group().equals(group)) {
                 return row;
             }
         }

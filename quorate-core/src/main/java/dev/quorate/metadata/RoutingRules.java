@@ -80,6 +80,9 @@ final class RoutingRules {
         } else if (!known.members().equals(members) || !known.listeners().equals(listeners)) {
             draft.routing =
                     draft.routing.with(known.withPlacement(members, listeners, draft.index));
+            if (members.size() != known.members().size() || !members.containsAll(known.members())) {
+                MigrationRules.supersede(draft, id, "the group has another placement");
+            }
         }
         return MetadataDraft.APPLIED;
     }
@@ -206,6 +209,7 @@ final class RoutingRules {
         if (group == null) {
             return unknownGroup(change.group());
         }
+        draft.explain(Decision.of(change));
         return group.involves(change.leader())
                 ? MetadataDraft.APPLIED
                 : new Rejected(
@@ -221,6 +225,15 @@ final class RoutingRules {
         if (group == null) {
             return unknownGroup(change.group());
         }
+        draft.explain(
+                Decision.onReplicas(
+                        group.id(),
+                        List.of(change.node()),
+                        "the member on "
+                                + change.node()
+                                + " was removed by entry "
+                                + change.configIndex()
+                                + " of the group"));
         List<Member> voters = without(group.voters(), change.node());
         List<Member> outgoing = without(group.configuration().outgoing(), change.node());
         List<Member> learners = without(group.learners(), change.node());

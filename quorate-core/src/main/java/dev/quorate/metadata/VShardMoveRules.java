@@ -106,7 +106,8 @@ final class VShardMoveRules {
                             + change.vshard()
                             + " from a cancelled move yet; retry when it has a leader");
         }
-        if (draft.migrations.rowOf(change.vshard()) != null) {
+        if (draft.version < MigrationStateTable.VERSION
+                && draft.migrations.rowOf(change.vshard()) != null) {
             return new Rejected(
                     CONFLICT,
                     "a replica is already being moved on behalf of " + change.vshard() + "");

@@ -22,6 +22,13 @@ public record SessionCommand(SessionKey key, Bytes command) {
         return !payload.isEmpty() && payload.at(0) == 1;
     }
 
+    /// The key of a valid payload, without copying its command.
+    public static SessionKey keyOf(Bytes encoded) {
+        ByteBuffer in = encoded.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
+        in.get();
+        return SessionKey.read(in);
+    }
+
     /// Reads what [#encode()] wrote.
     ///
     /// @throws IllegalArgumentException if it is not a session write

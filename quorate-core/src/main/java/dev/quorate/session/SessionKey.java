@@ -1,6 +1,8 @@
 package dev.quorate.session;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -20,6 +22,17 @@ public record SessionKey(
 
     /// Length of [#encode()].
     public static final int BYTES = 4 + 8 + 8 + 8 + 8;
+
+    /// The key of a write that any client may repeat with this id.
+    public static SessionKey of(RequestId id, VShardId vshard) {
+        return new SessionKey(
+                vshard.value(), id.high(), id.low(), /* sequence= */ 0, id.expiresAtMicros());
+    }
+
+    /// Whether the key is that of a [RequestId]; sessions count their writes from 1.
+    public boolean hasRequestId() {
+        return sequence == 0;
+    }
 
     /// Encodes the key as the name under which a state machine keeps the result.
     public Bytes encode() {

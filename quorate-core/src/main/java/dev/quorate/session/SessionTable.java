@@ -5,10 +5,11 @@ import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The results of session writes that a group keeps (rule R20).
@@ -20,17 +21,77 @@ public final class SessionTable {
     /// Longest time for which a result is kept, in microseconds.
     public static final long WINDOW_MICROS_MAX = 3_600_000_000L;
 
-    /// The identity of a write: its key without the time limit.
-    private record Write(int vShard, long clientHigh, long clientLow, long sequence) {
-        static Write of(SessionKey key) {
-            return new Write(key.vShard(), key.clientHigh(), key.clientLow(), key.sequence());
+    /// Memory of a row here and in a state machine on the heap, without its result's bytes.
+    static final int ROW_BYTES = 256;
+
+    /// A write and its result, in one object because there may be millions. Rows are equal if they
+    /// are about the same write, whatever their time limits.
+    private static final class Row {
+        final int vShard;
+        final long clientHigh;
+        final long clientLow;
+        final long sequence;
+        final long notAfterMicros;
+        @Nullable Bytes result;
+
+        Row(SessionKey key) {
+            vShard = key.vShard();
+            clientHigh = key.clientHigh();
+            clientLow = key.clientLow();
+            sequence = key.sequence();
+            notAfterMicros = key.notAfterMicros();
+        }
+
+        SessionKey key() {
+            return new SessionKey(vShard, clientHigh, clientLow, sequence, notAfterMicros);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Row that
+                    && clientHigh == that.clientHigh
+                    && clientLow == that.clientLow
+                    && sequence == that.sequence
+                    && vShard == that.vShard;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode((clientHigh * 31 + clientLow) * 0x9E3779B97F4A7C15L + sequence);
         }
     }
 
-    private record Row(SessionKey key, @Nullable Bytes result) {}
+    /// A total order, so that all replicas forget results in the same order.
+    private static final Comparator<Row> BY_EXPIRY =
+            Comparator.<Row>comparingLong(row -> row.notAfterMicros)
+                    .thenComparingLong(row -> row.sequence)
+                    .thenComparingLong(row -> row.clientHigh)
+                    .thenComparingLong(row -> row.clientLow)
+                    .thenComparingInt(row -> row.vShard);
 
-    private final Map<Write, Row> rows = new HashMap<>();
-    private final TreeMap<Long, List<SessionKey>> byNotAfter = new TreeMap<>();
+    /// The rows that share a budget.
+    private static final class Pool {
+        // also has rows that have left with their vShard
+        final PriorityQueue<Row> expiring = new PriorityQueue<>(BY_EXPIRY);
+        int count;
+        long bytes;
+        long lastExpiryMicros;
+
+        long firstExpiryMicros() {
+            return expiring.isEmpty() ? Long.MAX_VALUE : expiring.element().notAfterMicros;
+        }
+
+        KeptResults.Usage usage() {
+            return count == 0
+                    ? KeptResults.Usage.NONE
+                    : new KeptResults.Usage(count, bytes, firstExpiryMicros(), lastExpiryMicros);
+        }
+    }
+
+    private final Map<Integer, Map<Row, Row>> byVShard = new HashMap<>();
+    private final Pool sessions = new Pool();
+    private final Pool requestIds = new Pool();
+    private int size;
 
     /// Creates the table from the results that a state machine has kept.
     public SessionTable(List<Remembered> kept) {
@@ -44,9 +105,9 @@ public final class SessionTable {
     /// The results of writes to a vShard.
     List<Remembered> resultsOf(VShardId vshard) {
         List<Remembered> results = new ArrayList<>();
-        for (Row row : rows.values()) {
-            Bytes result = row.result();
-            if (row.key().vShard() == vshard.value() && result != null) {
+        for (Row row : byVShard.getOrDefault(vshard.value(), Map.of()).values()) {
+            Bytes result = row.result;
+            if (result != null) {
                 results.add(new Remembered(row.key().encode(), result));
             }
         }
@@ -67,7 +128,7 @@ public final class SessionTable {
     List<Bytes> remove(VShardId vshard) {
         List<Bytes> names = new ArrayList<>();
         for (Remembered row : resultsOf(vshard)) {
-            rows.remove(Write.of(SessionKey.decode(row.name())));
+            delete(SessionKey.decode(row.name()));
             names.add(row.name());
         }
         return names;
@@ -79,28 +140,34 @@ public final class SessionTable {
         if (result == null) {
             throw new IllegalStateException("the kept result " + key + " is missing");
         }
-        rows.remove(Write.of(key));
+        delete(key);
         return result;
     }
 
     /// Number of results in the table.
     public int size() {
-        return rows.size();
+        return size;
+    }
+
+    /// The size of the clients' results.
+    public KeptResults usage() {
+        return size == 0 ? KeptResults.NONE : new KeptResults(sessions.usage(), requestIds.usage());
     }
 
     /// Removes the rows that expire when log time reaches `stampMicros`.
     ///
     /// @return the names of the results that are not needed any more
     public List<Bytes> expire(long stampMicros) {
-        if (byNotAfter.isEmpty() || byNotAfter.firstKey() >= stampMicros) {
+        if (Math.min(sessions.firstExpiryMicros(), requestIds.firstExpiryMicros()) >= stampMicros) {
             return List.of();
         }
         List<Bytes> forgotten = new ArrayList<>();
-        while (!byNotAfter.isEmpty() && byNotAfter.firstKey() < stampMicros) {
-            for (SessionKey key : byNotAfter.pollFirstEntry().getValue()) {
-                Row row = rows.get(Write.of(key));
+        for (Pool pool : List.of(sessions, requestIds)) {
+            while (pool.firstExpiryMicros() < stampMicros) {
+                SessionKey key = pool.expiring.remove().key();
+                Row row = find(key);
                 if (row != null && row.key().equals(key)) {
-                    rows.remove(Write.of(key));
+                    delete(key);
                 }
                 forgotten.add(key.encode());
             }
@@ -110,13 +177,13 @@ public final class SessionTable {
 
     /// Whether this write was applied before. Call [#expire] for the same log time first.
     public boolean contains(SessionKey key) {
-        return rows.containsKey(Write.of(key));
+        return find(key) != null;
     }
 
     /// The result of an applied write; null while it is being applied in the same batch.
     public @Nullable Bytes result(SessionKey key) {
-        Row row = rows.get(Write.of(key));
-        return row == null ? null : row.result();
+        Row row = find(key);
+        return row == null ? null : row.result;
     }
 
     /// Adds a write that is about to be applied for the first time.
@@ -126,13 +193,54 @@ public final class SessionTable {
 
     /// Stores the result of the write.
     public void finish(SessionKey key, Bytes result) {
-        rows.computeIfPresent(Write.of(key), (_, row) -> new Row(row.key(), result));
+        Row row = find(key);
+        if (row != null) {
+            count(row, -1);
+            row.result = result;
+            count(row, 1);
+        }
     }
 
     private void put(SessionKey key, @Nullable Bytes result) {
-        rows.put(Write.of(key), new Row(key, result));
+        delete(key);
+        Row row = new Row(key);
+        row.result = result;
+        byVShard.computeIfAbsent(key.vShard(), _ -> new HashMap<>()).put(row, row);
+        count(row, 1);
         if (key.notAfterMicros() != LoadParts.NEVER) {
-            byNotAfter.computeIfAbsent(key.notAfterMicros(), _ -> new ArrayList<>()).add(key);
+            Pool pool = poolOf(row);
+            pool.expiring.add(row);
+            pool.lastExpiryMicros = Math.max(pool.lastExpiryMicros, key.notAfterMicros());
         }
+    }
+
+    private @Nullable Row find(SessionKey key) {
+        Map<Row, Row> rows = byVShard.get(key.vShard());
+        return rows == null ? null : rows.get(new Row(key));
+    }
+
+    private void delete(SessionKey key) {
+        Map<Row, Row> rows = byVShard.get(key.vShard());
+        Row row = rows == null ? null : rows.remove(new Row(key));
+        if (rows != null && row != null) {
+            count(row, -1);
+            if (rows.isEmpty()) {
+                byVShard.remove(key.vShard());
+            }
+        }
+    }
+
+    private void count(Row row, int sign) {
+        size += sign;
+        if (row.notAfterMicros != LoadParts.NEVER) {
+            Pool pool = poolOf(row);
+            pool.count += sign;
+            pool.bytes +=
+                    (long) sign * (ROW_BYTES + (row.result == null ? 0 : row.result.length()));
+        }
+    }
+
+    private Pool poolOf(Row row) {
+        return row.key().hasRequestId() ? requestIds : sessions;
     }
 }

@@ -80,6 +80,11 @@ public final class SessionedMachine {
         return sessions.size();
     }
 
+    /// The size of the results that it keeps for clients.
+    public KeptResults kept() {
+        return sessions.usage();
+    }
+
     /// The log time at which the machine needs a tick, or [Long#MAX_VALUE].
     public long tickAtMicros() {
         return shards.unclean() == null ? machine.tickAtMicros() : 0;

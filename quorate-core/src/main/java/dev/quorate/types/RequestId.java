@@ -1,5 +1,6 @@
 package dev.quorate.types;
 
+import java.time.Duration;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
@@ -25,6 +26,19 @@ public record RequestId(long high, long low) implements Comparable<RequestId> {
                 nowMillis << TIME_SHIFT | random.nextLong(1L << TIME_SHIFT), random.nextLong());
     }
 
+    /// Creates an id that is valid for a shorter time, so that its result is kept less long. It
+    /// looks like an id that was created earlier.
+    ///
+    /// @param life from a second to half an hour
+    public static RequestId create(long nowMillis, Duration life, RandomGenerator random) {
+        Duration longest = Duration.ofMillis(VALID_MICROS / 1_000);
+        if (life.compareTo(Duration.ofSeconds(1)) < 0 || life.compareTo(longest) > 0) {
+            throw new IllegalArgumentException(
+                    "the life of a request id must be between 1 second and 30 minutes: " + life);
+        }
+        return create(nowMillis - longest.minus(life).toMillis(), random);
+    }
+
     /// Parses what [#toString()] returned.
     ///
     /// @throws IllegalArgumentException if it is not a request id
@@ -38,7 +52,7 @@ public record RequestId(long high, long low) implements Comparable<RequestId> {
         return (high >>> TIME_SHIFT) * 1_000 + VALID_MICROS;
     }
 
-    /// By time of creation.
+    /// By time of expiry.
     @Override
     public int compareTo(RequestId other) {
         int order = Long.compareUnsigned(high, other.high);

@@ -84,6 +84,8 @@ class CorePurityTest {
                 .definedBy("dev.quorate.swim..")
                 .layer("metadata")
                 .definedBy("dev.quorate.metadata..")
+                .layer("feed")
+                .definedBy("dev.quorate.feed..")
                 .layer("placement")
                 .definedBy("dev.quorate.placement..")
                 .layer("enrolment")
@@ -142,6 +144,7 @@ class CorePurityTest {
                 .whereLayer("metadata")
                 .mayOnlyBeAccessedByLayers(
                         "coordination",
+                        "feed",
                         "placement",
                         "enrolment",
                         "check",

@@ -484,6 +484,7 @@ final class ClusterHarness {
                 }
             }
             case NodeEffect.MetadataChanged _,
+                    NodeEffect.MetadataApplied _,
                     NodeEffect.LeaderChanged _,
                     NodeEffect.Dismissed _,
                     NodeEffect.ConfigurationChanged _,

@@ -10,6 +10,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.raft.RaftEffect.RoleName;
+import dev.quorate.session.KeptResults;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
@@ -106,7 +107,15 @@ class RequestsTest {
                         .orElseThrow()
                         .appliedIndex();
         cluster.deliver(
-                node, new NodeInput.Applied(G1, applied, List.of(), Long.MAX_VALUE, results));
+                node,
+                new NodeInput.Applied(
+                        G1,
+                        applied,
+                        List.of(),
+                        Long.MAX_VALUE,
+                        new KeptResults(
+                                new KeptResults.Usage(results, 0, Long.MAX_VALUE, Long.MAX_VALUE),
+                                KeptResults.Usage.NONE)));
         cluster.runMillis(1);
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.MigrationStateTable;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
@@ -14,12 +15,15 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementConstraints;
+import dev.quorate.placement.ReplicaMoves;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -104,12 +108,40 @@ public final class Membership {
         commit(new TopologyChange.StartDecommission(node), node + " was not asked to leave");
     }
 
-    /// Cancels [#leave].
+    /// Cancels [#leave], and the moves away from the node that can still be undone.
     ///
     /// @throws MembershipRefused if it is too late
     public void stay(NodeId node) {
-        known(groupZero.view(), node);
+        boolean wasLeaving = known(groupZero.view(), node).state() == NodeState.DRAINING;
         commit(new TopologyChange.CancelDecommission(node), node + " still leaves");
+        for (MigrationStateTable.Row move : groupZero.view().migrations().rows()) {
+            if (wasLeaving && move.origin().source().equals(node)) {
+                // a move that is not aborted completes, which does no harm
+                var _ = groupZero.propose(ReplicaMoves.abort(move, node + " stays in the cluster"));
+            }
+        }
+    }
+
+    /// Aborts the move of a group's replica to another node, and restores the group's placement.
+    /// The cluster plans the move again if its cause remains, unless `cluster.placement` is
+    /// `paused`.
+    ///
+    /// @throws MembershipRefused if no replica is moving, or the move cannot be undone any more
+    public void cancelMove(GroupId group) {
+        MetadataView view =
+                Objects.requireNonNullElseGet(groupZero.confirmed(APPLIED_WAIT), groupZero::view);
+        MigrationStateTable.Row move = view.migrations().rowOf(group);
+        if (move == null) {
+            throw new MembershipRefused(
+                    view.version() < MigrationStateTable.VERSION
+                            ? "Moves of replicas can be cancelled once the upgrade of the cluster"
+                                    + " is finalized."
+                            : "No replica of %s is moving. `quorate why %s` shows its last moves."
+                                    .formatted(group, group));
+        }
+        commit(
+                ReplicaMoves.abort(move, "cancelled on request"),
+                "The move of " + group + " was not cancelled");
     }
 
     /// Labels of a node for the placement of replicas, such as `zone`; none if it has left.

@@ -15,6 +15,7 @@ import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.NodeStatus.Counts;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.coordination.Appliers;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.LeftMark;
 import dev.quorate.node.directory.NodeDirectory;
@@ -66,6 +67,7 @@ final class NodeParts {
     private final ClusterCatalog catalog;
     private final ViewTracker view;
     private final MetadataPort port;
+    private final Appliers appliers;
     private final JournalWorker journal;
     private final DurationRecorder journalForces;
     private final ApplyLanes machines;
@@ -103,6 +105,7 @@ final class NodeParts {
                 });
         view = new ViewTracker(catalog.cluster(), catalog.self());
         port = new MetadataPort(view);
+        appliers = new Appliers(port, System::nanoTime);
         NodeRegistration registration = start.registration(catalog, port);
         NodeCore core = start.core(begun);
         core.commandVersions(factory::versionOf);
@@ -184,6 +187,7 @@ final class NodeParts {
                                     registration.update(after);
                                     liveness.members(members(after));
                                 },
+                                appliers::advance,
                                 this::updateHealth,
                                 this::dismissed,
                                 health::failed),
@@ -218,6 +222,10 @@ final class NodeParts {
                 Subsystem.of("registration", List.of("reactor"), STOP_WAIT, registration::close)
                         .troubledBy(registration::trouble));
         serviceUpgrade = startServiceUpgrade(factory);
+        // an applier may itself wait for the node to be ready
+        subsystems.started(
+                Subsystem.of("appliers", List.of("reactor"), STOP_WAIT, appliers::close)
+                        .troubledBy(() -> health.ready().isDone() ? appliers.trouble() : ""));
         started = true;
     }
 
@@ -315,6 +323,10 @@ final class NodeParts {
     /// Group 0, as applied by this node.
     MetadataPort groupZero() {
         return port;
+    }
+
+    Appliers appliers() {
+        return appliers;
     }
 
     /// This start of this node.

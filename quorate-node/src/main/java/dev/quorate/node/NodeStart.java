@@ -119,6 +119,8 @@ final class NodeStart {
                         begun.lost(),
                         directory.metadata().load());
         core.compareStatesEvery(config.checkInterval());
+        core.keepResultsUpTo(
+                Math.min(config.rememberedBytes(), Runtime.getRuntime().maxMemory() / 3));
         return core;
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
+import dev.quorate.node.coordination.ClusterMetadata;
 import dev.quorate.node.coordination.ClusterUpgrade;
 import dev.quorate.node.coordination.Coordination;
 import dev.quorate.node.coordination.Leases;
@@ -206,7 +207,12 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// The application's catalog: a log of changes that every node gets.
     public Catalog catalog() {
-        return new Catalog(parts.groupZero(), parts.boot(), parts.groupZero());
+        return new Catalog(parts.groupZero(), parts.boot(), parts.appliers());
+    }
+
+    /// The cluster's metadata: its current view, and appliers for all its entries.
+    public ClusterMetadata metadata() {
+        return new ClusterMetadata(parts.appliers());
     }
 
     /// Leases on versions of objects in the catalog.

@@ -63,6 +63,7 @@ final class Reactor implements RequestQueue {
     ///
     /// @param thread takes the turns
     /// @param metadata receives each new view of group 0; must not block
+    /// @param entries receives the applied entries of group 0; must not block
     /// @param updateHealth runs after a new [ClusterView] was published, and once a second; must
     ///   not block
     /// @param dismissed receives the reason when the node was removed from the cluster; must not
@@ -79,6 +80,7 @@ final class Reactor implements RequestQueue {
             ViewTracker view,
             TraceLog traces,
             Consumer<MetadataView> metadata,
+            Consumer<NodeEffect.MetadataApplied> entries,
             Runnable updateHealth,
             Consumer<String> dismissed,
             Consumer<String> failed) {}
@@ -312,6 +314,7 @@ final class Reactor implements RequestQueue {
                     parts.failed().accept(outdated);
                 }
             }
+            case NodeEffect.MetadataApplied applied -> parts.entries().accept(applied);
             case NodeEffect.ConfigurationChanged _ -> {
                 // the status reads configurations from the core, see groups()
             }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// first result. Methods that return no future block, and are meant for virtual threads.
 ///
 /// Methods throw, or their futures fail with, a [RejectedException] if the request was not applied
-/// and never will be, and an [UnknownException] if that is not known.
+/// and never will be, and an [UnknownException] if that is not known. An interrupted call throws
+/// the latter, and leaves the thread interrupted.
 ///
 /// @param <C> commands
 /// @param <Q> queries
@@ -35,11 +37,25 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     private final Service<C, Q, A> service;
     private final Quorate node;
     private final Session session;
+    private final Duration limit;
 
     ServiceClient(Service<C, Q, A> service, Quorate node) {
+        this(service, node, node.shards().session(), Shards.DEFAULT_DEADLINE);
+    }
+
+    private ServiceClient(Service<C, Q, A> service, Quorate node, Session session, Duration limit) {
         this.service = service;
         this.node = node;
-        session = node.shards().session();
+        this.session = session;
+        this.limit = limit;
+    }
+
+    /// The same client with another deadline for each read and write than the default of 5 seconds.
+    ///
+    /// @param deadline at most half an hour
+    public ServiceClient<C, Q, A> withDeadline(Duration deadline) {
+        Session.requireLimit(deadline);
+        return new ServiceClient<>(service, node, session, deadline);
     }
 
     /// An answer, and the state that it was read from.
@@ -59,23 +75,26 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     /// Like [#write], without blocking.
     public CompletableFuture<A> writeAsync(String key, C command) {
-        CompletableFuture<Outcome> asked =
-                session.submit(vshard(key), encode(key, command), Shards.DEFAULT_DEADLINE);
+        CompletableFuture<Outcome> asked = session.submit(vshard(key), encode(key, command), limit);
         return GivingUp.on(asked, asked.thenApply(this::answer));
     }
 
     /// Applies a command once, however often and by whichever process it is sent with this id:
     /// store the id first, and repeat the call after a crash.
     public A writeOnce(RequestId id, String key, C command) {
+        return await(writeOnceAsync(id, key, command));
+    }
+
+    /// Like [#writeOnce], without blocking.
+    public CompletableFuture<A> writeOnceAsync(RequestId id, String key, C command) {
         CompletableFuture<Outcome> asked =
-                session.submitOnce(id, vshard(key), encode(key, command), Shards.DEFAULT_DEADLINE);
-        return await(GivingUp.on(asked, asked.thenApply(this::answer)));
+                session.submitOnce(id, vshard(key), encode(key, command), limit);
+        return GivingUp.on(asked, asked.thenApply(this::answer));
     }
 
     /// Queries the state of `key`; sees every write that was acknowledged before.
     public A read(String key, Q query) {
-        return await(readAsync(key, query, ReadLevel.LINEARIZABLE, Shards.DEFAULT_DEADLINE))
-                .answer();
+        return await(readAsync(key, query, ReadLevel.LINEARIZABLE, limit)).answer();
     }
 
     /// Queries the state of `key` with no parameter, for services whose queries are [Void].
@@ -86,7 +105,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     /// Like [#read], and also returns the index from which on changes can be watched.
     public Reading<A> readWithIndex(String key, Q query) {
-        return await(readAsync(key, query, ReadLevel.LINEARIZABLE, Shards.DEFAULT_DEADLINE));
+        return await(readAsync(key, query, ReadLevel.LINEARIZABLE, limit));
     }
 
     /// Queries the state of `key`, without blocking.
@@ -189,12 +208,17 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     private static <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
         try {
-            return answer.join();
-        } catch (CompletionException failure) {
+            return answer.get();
+        } catch (InterruptedException _) {
+            answer.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new UnknownException(
+                    "the thread was interrupted before the reply; a write may still be applied");
+        } catch (ExecutionException failure) {
             if (failure.getCause() instanceof RuntimeException cause) {
                 throw cause;
             }
-            throw failure;
+            throw new CompletionException(failure.getCause());
         }
     }
 }

@@ -2,25 +2,27 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
-import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Rejected;
-import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
+import dev.quorate.session.WriteAttempts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// A client whose writes are applied exactly once, even if they must be sent repeatedly: after a
 /// change of leader, a restart or a broken link, the session resends the write and gets its first
@@ -43,14 +45,16 @@ public final class Session {
     public static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration LIMIT_MAX = Duration.ofMinutes(30);
-    private static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long PAUSE_MICROS_MIN = 5_000;
-    private static final long PAUSE_MICROS_MAX = 200_000;
+    private static final long SWEEP_NANOS = WriteAttempts.HEDGE_NANOS / 10;
 
     private final Shards shards;
     private final long clientHigh;
     private final long clientLow;
     private final AtomicLong lastSequence = new AtomicLong();
+
+    // writes in progress share one timer, since most end long before a second attempt is due
+    private final Set<Write> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isSweepPlanned = new AtomicBoolean();
 
     /// The newest log time seen in an answer. It replaces this node's clock if that lags behind,
     /// which would shorten the time for a write.
@@ -80,10 +84,7 @@ public final class Session {
     /// @param limit how long to try; at most half an hour
     /// @return the outcome; never fails
     public CompletableFuture<Outcome> submit(VShardId vshard, Bytes command, Duration limit) {
-        if (limit.isNegative() || limit.compareTo(LIMIT_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "the time limit of a write must be between 0 and 30 minutes: " + limit);
-        }
+        requireLimit(limit);
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         long fromMicros = Math.max(nowMicros, seenMicros.get());
         return send(
@@ -104,21 +105,14 @@ public final class Session {
     /// @return the outcome; never fails
     CompletableFuture<Outcome> submitOnce(
             RequestId id, VShardId vshard, Bytes command, Duration limit) {
-        SessionKey key =
-                new SessionKey(
-                        vshard.value(),
-                        id.high(),
-                        id.low(),
-                        /* sequence= */ 0,
-                        id.expiresAtMicros());
-        return send(key, vshard, command, limit)
-                .thenApply(outcome ->
-                        outcome instanceof Rejected(Code code, _, _, _) && code == Code.EXPIRED
-                                ? new Unknown(
-                                        "request %s has expired: if an earlier attempt was not"
-                                                        .formatted(id)
-                                                + " applied, it never will be")
-                                : outcome);
+        return send(SessionKey.of(id, vshard), vshard, command, limit);
+    }
+
+    static void requireLimit(Duration limit) {
+        if (limit.isNegative() || limit.compareTo(LIMIT_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "the time limit of a write must be between 0 and 30 minutes: " + limit);
+        }
     }
 
     private CompletableFuture<Outcome> send(
@@ -127,107 +121,97 @@ public final class Session {
                 new Write(
                         vshard,
                         new SessionCommand(key, command).encode(),
-                        System.nanoTime() + limit.toNanos());
-        write.attempt();
+                        new WriteAttempts(System.nanoTime(), limit.toNanos(), key.hasRequestId()));
+        open.add(write);
+        var _ = write.outcome.whenComplete((_, _) -> write.end());
+        write.advance();
+        planSweep();
         return write.outcome;
+    }
+
+    private void planSweep() {
+        if (!open.isEmpty() && isSweepPlanned.compareAndSet(false, true)) {
+            Scheduler.system()
+                    .after(
+                            SWEEP_NANOS,
+                            () -> {
+                                isSweepPlanned.set(false);
+                                planSweep();
+                                open.forEach(Write::advance);
+                            });
+        }
     }
 
     private static long micros(Duration duration) {
         return TimeUnit.NANOSECONDS.toMicros(duration.toNanos());
     }
 
-    /// One write with its attempts, one at a time.
+    /// Executes the steps of one write.
     private final class Write {
         private final VShardId vshard;
         private final Bytes payload;
-        private final long endNanos;
+        private final WriteAttempts attempts;
         private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        private long pauseMicros = PAUSE_MICROS_MIN;
+        private final Queue<CompletableFuture<Outcome>> sent = new ConcurrentLinkedQueue<>();
 
-        /// The first attempt's unknown outcome: from then on, only a success is certain.
-        private @Nullable Unknown doubt;
-
-        private volatile @Nullable CompletableFuture<Outcome> attempt;
-
-        Write(VShardId vshard, Bytes payload, long endNanos) {
+        Write(VShardId vshard, Bytes payload, WriteAttempts attempts) {
             this.vshard = vshard;
             this.payload = payload;
-            this.endNanos = endNanos;
-            var _ = outcome.whenComplete((_, _) -> giveUp());
+            this.attempts = attempts;
         }
 
-        /// Cancels the attempt in progress if the caller has cancelled the outcome.
-        private void giveUp() {
-            CompletableFuture<Outcome> last = attempt;
-            if (outcome.isCancelled() && last != null) {
-                last.cancel(false);
-            }
-        }
-
-        /// Sends the write with a short deadline: a leader that lost its majority would delay a
-        /// long attempt.
-        void attempt() {
-            long nanos = Math.clamp(endNanos - System.nanoTime(), 1, ATTEMPT_NANOS);
-            CompletableFuture<Outcome> next =
-                    shards.submitOnce(vshard, payload, Duration.ofNanos(nanos), Reach.FORWARD);
-            attempt = next;
-            var _ = next.whenComplete(this::attempted);
-            giveUp();
-        }
-
-        private void attempted(@Nullable Outcome result, @Nullable Throwable failure) {
-            switch (result) {
-                case null -> {
-                    outcome.complete(new Unknown("the node failed: " + failure));
-                }
-                case Applied applied -> {
-                    seenMicros.accumulateAndGet(applied.stampMicros(), Math::max);
-                    outcome.complete(applied);
-                }
-                case Unknown unknown -> {
-                    doubt(unknown);
-                    retryLater(unknown);
-                }
-                case Rejected(_, Retry retry, _, _) when retry == Retry.NEVER -> end(result);
-                case Rejected rejected -> retryLater(rejected);
-            }
-        }
-
-        private void doubt(Unknown unknown) {
-            if (doubt == null) {
-                doubt = unknown;
-            }
-        }
-
-        private void retryLater(Outcome last) {
-            long leftMicros = (endNanos - System.nanoTime()) / 1_000;
-            if (leftMicros <= 0 || outcome.isDone() || !shards.isOpen()) {
-                end(last);
+        void advance() {
+            if (outcome.isDone()) {
                 return;
             }
-            long pause = ThreadLocalRandom.current().nextLong(pauseMicros / 2, pauseMicros);
-            pauseMicros = Math.min(2 * pauseMicros, PAUSE_MICROS_MAX);
-            Executor later =
-                    CompletableFuture.delayedExecutor(
-                            Math.min(pause, leftMicros), TimeUnit.MICROSECONDS, Callbacks.VIRTUAL);
-            later.execute(this::attempt);
+            switch (next()) {
+                case WriteAttempts.Send(long limitNanos) -> attempt(Duration.ofNanos(limitNanos));
+                case WriteAttempts.Pause(long nanos) -> {
+                    if (nanos < SWEEP_NANOS) {
+                        Scheduler.system().after(nanos, this::advance);
+                    }
+                }
+                case WriteAttempts.Finish(Outcome last) -> outcome.complete(last);
+            }
         }
 
-        /// Completes the outcome. A refusal proves only that the last attempt was not applied: an
-        /// earlier attempt in doubt may have been applied, and its result may have expired.
-        private void end(Outcome last) {
-            Unknown earlier = doubt;
-            outcome.complete(
-                    earlier == null || last instanceof Unknown
-                            ? last
-                            : new Unknown(
-                                    earlier.sentence() + "; the last attempt: " + sentence(last)));
+        private synchronized WriteAttempts.Step next() {
+            if (!shards.isOpen()) {
+                attempts.stop();
+            }
+            return attempts.next(System.nanoTime());
         }
 
-        private static String sentence(Outcome refused) {
-            return refused instanceof Rejected(Code code, _, _, String sentence)
-                    ? code + ", " + sentence
-                    : refused.toString();
+        private void attempt(Duration limit) {
+            CompletableFuture<Outcome> next =
+                    shards.submitOnce(vshard, payload, limit, Reach.FORWARD);
+            sent.add(next);
+            var _ =
+                    next.whenComplete((result, failure) -> {
+                        sent.remove(next);
+                        if (result == null) {
+                            outcome.complete(new Unknown("the node failed: " + failure));
+                        } else {
+                            answered(result);
+                            advance();
+                        }
+                    });
+            if (outcome.isDone()) {
+                end();
+            }
+        }
+
+        private synchronized void answered(Outcome result) {
+            if (result instanceof Applied applied) {
+                seenMicros.accumulateAndGet(applied.stampMicros(), Math::max);
+            }
+            attempts.answered(System.nanoTime(), result, ThreadLocalRandom.current());
+        }
+
+        /// Cancels the attempts that are still open.
+        void end() {
+            open.remove(this);
+            sent.forEach(attempt -> attempt.cancel(false));
         }
     }
 }

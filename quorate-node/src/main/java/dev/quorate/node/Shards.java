@@ -118,9 +118,16 @@ public interface Shards {
         return GivingUp.on(asked, asked.thenApply(Outcomes::applied));
     }
 
-    /// A new id for [#writeOnce].
+    /// A new id for [#writeOnce], valid for half an hour.
     static RequestId newRequestId() {
         return RequestId.create(System.currentTimeMillis(), new SecureRandom());
+    }
+
+    /// A new id for [#writeOnce] that is valid, and whose result is kept, only for `life`.
+    ///
+    /// @param life from a second to half an hour
+    static RequestId newRequestId(Duration life) {
+        return RequestId.create(System.currentTimeMillis(), life, new SecureRandom());
     }
 
     private static byte[] result(Outcome outcome) {

@@ -29,6 +29,7 @@ import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.KeptResults;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
@@ -88,7 +89,9 @@ class ApplyLanesTest {
         lanes.submit(query(9, Bytes.EMPTY, 4, 4, Long.MAX_VALUE));
 
         assertThat(next()).isEqualTo(new Opened(G1, 0));
-        assertThat(next()).isEqualTo(new Applied(G1, 4, List.of(value("2"), value("4")), 77, 0));
+        assertThat(next())
+                .isEqualTo(
+                        new Applied(G1, 4, List.of(value("2"), value("4")), 77, KeptResults.NONE));
         assertThat(next()).isEqualTo(new Answered(9, G1, Bytes.utf8("2:a 3: 4:b ")));
     }
 
@@ -101,7 +104,10 @@ class ApplyLanesTest {
 
         assertThat(next()).isInstanceOf(Opened.class);
         for (long index = 1; index <= 50; index++) {
-            assertThat(next()).isEqualTo(new Applied(G1, index, List.of(value("" + index)), 77, 0));
+            assertThat(next())
+                    .isEqualTo(
+                            new Applied(
+                                    G1, index, List.of(value("" + index)), 77, KeptResults.NONE));
         }
     }
 
@@ -119,8 +125,8 @@ class ApplyLanesTest {
         ApplyFailed failed = (ApplyFailed) next();
         assertThat(failed.group()).isEqualTo(G1);
         assertThat(failed.cause()).contains("as asked");
-        assertThat(next()).isEqualTo(new Applied(G2, 1, List.of(value("1")), 77, 0));
-        assertThat(next()).isEqualTo(new Applied(G2, 2, List.of(value("2")), 77, 0));
+        assertThat(next()).isEqualTo(new Applied(G2, 1, List.of(value("1")), 77, KeptResults.NONE));
+        assertThat(next()).isEqualTo(new Applied(G2, 2, List.of(value("2")), 77, KeptResults.NONE));
     }
 
     @Test
@@ -267,7 +273,7 @@ class ApplyLanesTest {
         assertThat(applied.results().subList(0, 2))
                 .containsExactly(value("1"), new EntryResult.Repeated(Bytes.utf8("1")));
         assertThat(applied.results().get(2)).isInstanceOf(EntryResult.Refused.class);
-        assertThat(applied.remembered()).isEqualTo(1);
+        assertThat(applied.remembered().sessions().count()).isEqualTo(1);
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next()).isInstanceOf(ApplyFailed.class);
 
@@ -295,7 +301,7 @@ class ApplyLanesTest {
                                 4,
                                 List.of(new EntryResult.Repeated(Bytes.utf8("1"))),
                                 Long.MAX_VALUE,
-                                1));
+                                applied.remembered()));
     }
 
     @Test
@@ -390,7 +396,7 @@ class ApplyLanesTest {
 
         // and once there is room, what waited is done
         recorder.full = false;
-        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, 0));
+        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, KeptResults.NONE));
         assertThat(next()).isEqualTo(new Flushed(G1, 1));
         assertThat(next()).isEqualTo(new StateRoom(G1, false));
         assertThat(lanes.trouble()).isEmpty();
@@ -416,7 +422,7 @@ class ApplyLanesTest {
         lanes.submit(new Open(G1));
         lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
-        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, 0));
+        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, KeptResults.NONE));
         lanes.submit(new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "back"))));
         // given before anybody heard of that
         lanes.submit(new Apply(G1, List.of(entry(3, Entry.Kind.COMMAND, "c"))));
@@ -433,7 +439,7 @@ class ApplyLanesTest {
         lanes.submit(new Open(G1));
         lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
-        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, 0));
+        assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, KeptResults.NONE));
         assertThat(opened).hasSize(2);
     }
 

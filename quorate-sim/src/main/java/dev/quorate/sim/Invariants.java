@@ -38,11 +38,13 @@ final class Invariants {
     private long snapshotsInstalled;
     final LeaseCheck leases;
     final DivergenceCheck divergence;
+    private final MigrationCheck migrations;
 
     /// @param nodes all nodes; the caller adds them later
     Invariants(World world, List<SimNode> nodes) {
         this.world = world;
         leases = new LeaseCheck(world, nodes);
+        migrations = new MigrationCheck(world);
         divergence = new DivergenceCheck(world, nodes);
     }
 
@@ -271,7 +273,10 @@ final class Invariants {
                 checks.write(ticket, change);
                 node(node).writes(ticket, checks);
             }
-            case NodeEffect.MetadataChanged(var _, var after) -> removed(after.routing());
+            case NodeEffect.MetadataChanged(var before, var after) -> {
+                removed(after.routing());
+                migrations.changed(before, after);
+            }
             case NodeEffect.Create(long ticket, ReplicaRecord replica) ->
                     create(node, ticket, replica);
             case NodeEffect.Destroy(long ticket, GroupId group, ReplicaId id) ->
@@ -292,8 +297,10 @@ final class Invariants {
             case NodeEffect.Apply apply -> checks(node, apply.group()).apply(apply);
             case NodeEffect.Send(NodeId _, PeerMessage.Raft raft) ->
                     checks(node, raft.group()).sent(raft.to(), raft.message());
-            case NodeEffect.ConfigurationChanged changed ->
-                    checks(node, changed.group()).configured(changed);
+            case NodeEffect.ConfigurationChanged changed -> {
+                checks(node, changed.group()).configured(changed);
+                migrations.configured(changed);
+            }
             case NodeEffect.Traced(Trace trace) -> traced(node, trace);
             case NodeEffect.Send _,
                     NodeEffect.ReadLog _,
@@ -309,6 +316,7 @@ final class Invariants {
                     NodeEffect.DropFetched _,
                     NodeEffect.Reply _,
                     NodeEffect.DropMetadata _,
+                    NodeEffect.MetadataApplied _,
                     NodeEffect.Dismissed _,
                     NodeEffect.LeaderChanged _ -> {}
         }

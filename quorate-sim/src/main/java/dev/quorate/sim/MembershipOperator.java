@@ -7,6 +7,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
+import dev.quorate.metadata.WireRange;
 import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementOptions;
@@ -101,14 +102,20 @@ final class MembershipOperator {
 
     private MetadataEntry entry(MetadataView view, NodeId node, Request request) {
         if (view.topology().stateOf(node) == null) {
-            return new TopologyChange.Join(SimTicket.record(node));
+            return joining(node);
         }
         return switch (request) {
-            case JOIN -> new TopologyChange.Join(SimTicket.record(node));
+            case JOIN -> joining(node);
             case LEAVE -> new TopologyChange.StartDecommission(node);
             case REMOVE ->
                     NodeSteps.removal(node, "it will not return", silent(node), DenyNode.Care.SAFE);
         };
+    }
+
+    private MetadataEntry joining(NodeId node) {
+        return new TopologyChange.Join(
+                SimTicket.record(node)
+                        .withWire(new WireRange(UpgradeOperator.OLD_BUILD, world.firstBuild)));
     }
 
     /// Whether every request is completed and no placement step is left. Runs after every event, so
@@ -116,6 +123,7 @@ final class MembershipOperator {
     boolean isDone(Invariants invariants) {
         MetadataView view = operator.newestView();
         return view != null
+                && view.migrations().rows().isEmpty()
                 && view.topology().nodes().stream()
                         .allMatch(node -> node.state() == NodeState.ACTIVE)
                 && requests.entrySet().stream()
@@ -165,6 +173,7 @@ final class MembershipOperator {
         }
         Placement.next(view, SilentNodes.NONE, PlacementOptions.DEFAULT)
                 .forEach(step -> text.append("next step: ").append(step).append("; "));
+        view.migrations().rows().forEach(row -> text.append(row).append("; "));
         return text.toString();
     }
 

@@ -7,6 +7,8 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.SetPlacement;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.MigrationStateTable;
+import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Simulated operator who moves replicas between nodes and leaders between replicas at random,
 /// while clients work. Also sends the requests of other simulated operators.
 final class Operator {
+    /// The reason of the aborts that the operator proposes.
+    static final String CANCELLED = "cancelled by the operator";
+
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
     private final World world;
@@ -41,6 +46,25 @@ final class Operator {
     void start(long everyNanosMax) {
         running = true;
         plan(everyNanosMax);
+    }
+
+    /// Cancels some of the replica moves that are in progress from now on, in any phase.
+    void cancelMoves(int count) {
+        if (count == 0) {
+            return;
+        }
+        world.events.after(
+                1 + random.nextLong(800_000_000L),
+                () -> {
+                    SimNode through = random.pick(nodes);
+                    MetadataView view = through.view();
+                    List<MigrationStateTable.Row> moves =
+                            view == null ? List.of() : view.migrations().rows();
+                    if (!moves.isEmpty()) {
+                        propose(through, ReplicaMoves.abort(random.pick(moves), CANCELLED));
+                    }
+                    cancelMoves(moves.isEmpty() ? count : count - 1);
+                });
     }
 
     void stop() {

@@ -88,6 +88,7 @@ final class RequestClient implements SimNode.Clients {
     private final Operator operator;
     private final Invariants invariants;
     private final BoundedReadCheck staleness;
+    private final SessionWrites sessions;
     private final Prng random;
     private final TreeMap<Long, Attempt> pending = new TreeMap<>();
     private final TreeMap<Long, Attempt> waiting = new TreeMap<>();
@@ -109,11 +110,16 @@ final class RequestClient implements SimNode.Clients {
         this.operator = operator;
         random = world.random.fork();
         staleness = new BoundedReadCheck(world);
+        sessions = new SessionWrites(world, nodes, () -> ++lastRequest);
     }
 
     /// Sends an operation with a limited number of attempts.
     void send(Request request) {
-        begin(request, true);
+        if (request.session() != null && world.firstBuild == UpgradeOperator.NEW_BUILD) {
+            sessions.send(request);
+        } else {
+            begin(request, true);
+        }
     }
 
     /// Sends an operation and retries it until there is an answer.
@@ -134,6 +140,7 @@ final class RequestClient implements SimNode.Clients {
 
     /// Calls the action for every operation that has no answer and may still take effect.
     void forEachOpen(Consumer<Request> action) {
+        sessions.forEachOpen(action);
         pending.values().forEach(attempt -> action.accept(attempt.request));
         waiting.values().forEach(attempt -> action.accept(attempt.request));
     }
@@ -218,7 +225,7 @@ final class RequestClient implements SimNode.Clients {
             operator.replied(reply.requestId());
             return;
         }
-        if (world.application != null) {
+        if (world.application != null || sessions.reply(reply.requestId(), reply.outcome())) {
             applied += reply.outcome() instanceof Outcome.Applied ? 1 : 0;
             return;
         }
@@ -247,6 +254,7 @@ final class RequestClient implements SimNode.Clients {
 
     @Override
     public void crashed(NodeId node) {
+        sessions.crashed(node);
         List<Long> lost = new ArrayList<>();
         pending.forEach((id, attempt) -> {
             if (attempt.node.equals(node)) {

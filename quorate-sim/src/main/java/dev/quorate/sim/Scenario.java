@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The scenarios of the simulator. Configuration and faults follow from the seed.
@@ -62,8 +63,7 @@ public enum Scenario {
     DAMAGE {
         @Override
         Simulation play(Draw draw) {
-            SimConfig config = SimConfig.drawn(draw.random);
-            return runWithFaults(draw, config, Faults.damage(draw.random, config.nodes()), 10);
+            return damage(draw);
         }
     },
     /// Clocks that jump or drift up to the bound of leases, and suspended machines (rules R11,
@@ -103,20 +103,7 @@ public enum Scenario {
     MEMBERSHIP {
         @Override
         Simulation play(Draw draw) {
-            Prng random = draw.random;
-            SimConfig drawn = SimConfig.drawn(random);
-            SimConfig config = drawn.resized(5, 1 + random.nextInt(4)).withReplicas(3);
-            Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random);
-            // a replica placed on a node that lost its data would never be complete
-            Faults faults = storm.withLossesMax(0);
-            Duration every = Duration.ofMillis(random.pick(List.of(200, 1000, 3000)));
-            Shape shape = draw.shape(config, faults, 10);
-            return simulation(draw, shape.config())
-                    .startAll()
-                    .startClients()
-                    .moveReplicas(every)
-                    .storm(shape.faults(), shape.storm())
-                    .settle();
+            return membership(draw);
         }
     },
     /// Nodes join and leave under load, with all kinds of faults or without any.
@@ -207,6 +194,35 @@ public enum Scenario {
         Simulation play(Draw draw) {
             return new CoordinationRun(label(), draw).play();
         }
+    },
+    /// At the newest cluster version, replicas move by checkpoints because nodes join, leave or
+    /// lose data. Moves are cancelled in any phase, and targets fail.
+    MIGRATIONS {
+        @Override
+        Simulation play(Draw draw) {
+            return switch (draw.random.nextInt(6)) {
+                case 0, 1 -> growth(draw);
+                case 2, 3 -> failingTarget(draw);
+                case 4 -> membership(draw);
+                default -> damage(draw);
+            };
+        }
+
+        @Override
+        Simulation simulation(Draw draw, SimConfig config) {
+            World world =
+                    new World(
+                            label(),
+                            draw.seed,
+                            draw.variant,
+                            config,
+                            draw.trace,
+                            MachineKind.REGISTERS);
+            world.firstBuild = UpgradeOperator.NEW_BUILD;
+            Simulation simulation = new Simulation(world, Workload::new);
+            draw.played = simulation;
+            return simulation.cancelMoves(draw.random.nextInt(8));
+        }
     };
 
     /// Source of a run's random choices, and its trace.
@@ -277,6 +293,28 @@ public enum Scenario {
         return simulation(draw, shape.config())
                 .startAll()
                 .startClients()
+                .storm(shape.faults(), shape.storm())
+                .settle();
+    }
+
+    Simulation damage(Draw draw) {
+        SimConfig config = SimConfig.drawn(draw.random);
+        return runWithFaults(draw, config, Faults.damage(draw.random, config.nodes()), 10);
+    }
+
+    Simulation membership(Draw draw) {
+        Prng random = draw.random;
+        SimConfig drawn = SimConfig.drawn(random);
+        SimConfig config = drawn.resized(5, 1 + random.nextInt(4)).withReplicas(3);
+        Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random);
+        // a replica placed on a node that lost its data would never be complete
+        Faults faults = storm.withLossesMax(0);
+        Duration every = Duration.ofMillis(random.pick(List.of(200, 1000, 3000)));
+        Shape shape = draw.shape(config, faults, 10);
+        return simulation(draw, shape.config())
+                .startAll()
+                .startClients()
+                .moveReplicas(every)
                 .storm(shape.faults(), shape.storm())
                 .settle();
     }
@@ -378,6 +416,35 @@ public enum Scenario {
         simulation.awaitPlacement();
         all.remove(leaver);
         return all.size() < 5 ? simulation : leaveWhileAnotherIsDown(random, simulation, all);
+    }
+
+    /// A node joins, and is down for long while replicas move to it.
+    Simulation failingTarget(Draw draw) {
+        Prng random = draw.random;
+        SimConfig config =
+                SimConfig.drawn(random)
+                        .resized(3, 4)
+                        .withReplicas(random.pick(List.of(1, 2, 3, 3)));
+        Shape shape = draw.shape(config, Faults.crashes(random).withLossesMax(0), 3);
+        Simulation simulation = simulation(draw, shape.config()).startAll().startClients();
+        NodeId target = simulation.join();
+        if (random.chance(0.3)) {
+            simulation.leave(new NodeId(1 + random.nextInt(3)));
+        }
+        BooleanSupplier isMoving =
+                () ->
+                        simulation.newestView().migrations().rows().stream()
+                                .anyMatch(move -> move.origin().target().equals(target));
+        return simulation
+                .runUntil("a move to begin", isMoving, Duration.ofMinutes(2))
+                .run(Duration.ofMillis(random.nextInt(800)))
+                .stopClients()
+                .crash(target)
+                .run(shape.config().timing().election().multipliedBy(30))
+                .restart(target)
+                .startClients()
+                .storm(shape.faults(), shape.storm())
+                .awaitPlacement();
     }
 
     /// Removes a node while another one is down, but not long enough to be replaced.

@@ -40,6 +40,7 @@ final class SimNode implements SimNetwork.Endpoint {
     private final ProcessPause processPause;
     private final NodeFaults faults;
     private final NodeMailbox mailbox;
+    private final ApplierCheck applier;
     private final List<NodeEffect> effects = new ArrayList<>();
 
     private int incarnation;
@@ -70,6 +71,7 @@ final class SimNode implements SimNetwork.Endpoint {
         storage = new SimStorage(world, id, ticket, random);
         fetcher = new SnapshotFetcher(this, network, storage.snapshots);
         processPause = new ProcessPause(world);
+        applier = new ApplierCheck(world, id);
         mailbox = new NodeMailbox(this, invariants, processPause);
         clock =
                 new SimClock(
@@ -91,6 +93,7 @@ final class SimNode implements SimNetwork.Endpoint {
         if (opened == null) {
             return;
         }
+        applier.started();
         core = storage.boot(opened, incarnation, random.fork(), now());
         timed = new TimedCore(core, this::now, effects::add);
         lanes = new SimLanes(this, storage, opened.journal());
@@ -326,6 +329,7 @@ final class SimNode implements SimNetwork.Endpoint {
                 network.detectors.members(id, after);
                 network.recheckLinks(id);
             }
+            case NodeEffect.MetadataApplied applied -> applier.advance(applied);
             case NodeEffect.FetchSnapshot fetch -> fetcher.fetch(fetch);
             case NodeEffect.ReleaseSnapshot(GroupId group) -> storage.snapshots.release(group);
             case NodeEffect.DropFetched(GroupId group) -> storage.snapshots.dropFetched(group);

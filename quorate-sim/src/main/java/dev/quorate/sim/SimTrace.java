@@ -216,6 +216,7 @@ final class SimTrace {
             case NodeEffect.Reply(long requestId, var outcome) ->
                     requestId * 151 + outcome.toString().hashCode();
             case NodeEffect.MetadataChanged(var _, var after) -> after.index() * 157;
+            case NodeEffect.MetadataApplied(var _, var state) -> state.index() * 1009;
             case NodeEffect.LeaderChanged(var group, long term, var leader) ->
                     group.value() * 163 + term * 167 + (leader == null ? 0 : leader.value());
             case NodeEffect.Dismissed(var _) -> 263;

@@ -121,6 +121,12 @@ public final class Simulation {
         return this;
     }
 
+    /// Cancels up to `count` of the replica moves that the cluster makes from now on.
+    Simulation cancelMoves(int count) {
+        operator.cancelMoves(count);
+        return this;
+    }
+
     /// Starts to move vShards between groups at random.
     ///
     /// @param every longest time between two moves

@@ -23,7 +23,7 @@ public enum AdminRole {
 
     private static final Pattern OPERATIONS =
             Pattern.compile(
-                    "/v1/groups/[^/]+/(split|merge|take|cancel|transfer)"
+                    "/v1/groups/[^/]+/(abort|split|merge|take|cancel|transfer)"
                             + "|/v1/nodes/[^/]+/(leave|stay|label|drain|undrain)"
                             + "|/v1/checks/start"
                             + "|/v1/placement/(plan|automatic|constraints)"

@@ -2,13 +2,18 @@ package dev.quorate.admin.http;
 
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DecisionLog;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.MigrationPayload;
+import dev.quorate.metadata.MigrationStateTable;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The last decisions on replicas, leaders and vShards, oldest first: the document at
 /// `/v1/placement/decisions`.
@@ -43,8 +48,27 @@ public record DecisionsDocument(List<Decided> decisions) {
     }
 
     static DecisionsDocument of(Quorate node) {
+        MetadataView view = node.metadata().view();
         return new DecisionsDocument(
-                node.vshards().decisions().stream().map(DecisionsDocument::decided).toList());
+                Stream.concat(
+                                view.decisions().rows().stream(),
+                                view.migrations().rows().stream().map(DecisionsDocument::progress))
+                        .sorted(Comparator.comparingLong(DecisionLog.Row::index))
+                        .map(DecisionsDocument::decided)
+                        .toList());
+    }
+
+    /// The last checkpoint of a replica's move in progress.
+    private static DecisionLog.Row progress(MigrationStateTable.Row move) {
+        MigrationPayload.AddLearner origin = move.origin();
+        List<NodeId> nodes = Stream.of(origin.source(), origin.target()).distinct().toList();
+        String text = "the move to %s is in phase %s".formatted(origin.target(), move.phase());
+        return new DecisionLog.Row(
+                move.index(),
+                move.stampMicros(),
+                Decision.onReplicas(origin.group(), nodes, text),
+                0,
+                0);
     }
 
     private static Decided decided(DecisionLog.Row row) {

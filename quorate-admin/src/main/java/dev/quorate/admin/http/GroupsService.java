@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// GET  /v1/groups
-/// POST /v1/groups/GROUP/split
+/// POST /v1/groups/GROUP/split      POST …/abort
 /// POST /v1/groups/GROUP/merge {"into": 2}
 /// POST /v1/groups/GROUP/take {"first": 5, "last": 20}      POST …/cancel {"first", "last"}
 /// ```
@@ -57,6 +57,7 @@ public final class GroupsService implements HttpService {
                                 ChangeHandler.send(
                                         response, Status.OK_200, GroupsDocument.of(node)))
                 .post("/{group}/split", new ChangeHandler((request, _) -> split(request)))
+                .post("/{group}/abort", new ChangeHandler((request, _) -> abort(request)))
                 .post("/{group}/merge", new ChangeHandler(this::merge))
                 .post("/{group}/take", new ChangeHandler(this::take))
                 .post("/{group}/cancel", new ChangeHandler(this::cancel));
@@ -71,6 +72,12 @@ public final class GroupsService implements HttpService {
         GroupId next = node.vshards().split(group);
         return new Done(
                 "Half of the vShards of %s are moving to the new group %s.".formatted(group, next));
+    }
+
+    private Done abort(ServerRequest request) {
+        GroupId group = group(request);
+        node.membership().cancelMove(group);
+        return new Done("The move is aborted; %s returns to its earlier nodes.".formatted(group));
     }
 
     /// The group that gets the vShards of another one.

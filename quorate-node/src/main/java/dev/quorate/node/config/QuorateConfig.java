@@ -443,6 +443,11 @@ public record QuorateConfig(
         return SettingType.bytes(textOf(SettingKey.CHECK_RATE));
     }
 
+    /// The setting `limits.remembered-bytes`.
+    public long rememberedBytes() {
+        return SettingType.bytes(textOf(SettingKey.LIMITS_REMEMBERED_BYTES));
+    }
+
     private String textOf(SettingKey key) {
         return explained.stream()
                 .filter(one -> one.setting() == key)

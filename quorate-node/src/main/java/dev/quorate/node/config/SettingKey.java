@@ -123,7 +123,14 @@ public enum SettingKey {
             "limits.remembered",
             SettingType.COUNT,
             "100000",
-            "maximum number of session write results that a group keeps"),
+            "maximum number of session write results that a group keeps, without those of"
+                    + " writeOnce"),
+    LIMITS_REMEMBERED_BYTES(
+            "limits.remembered-bytes",
+            SettingType.SIZE,
+            "512MiB",
+            "memory of this node for the results of writeOnce, at most a third of the heap; other"
+                    + " session writes get a quarter as much"),
     REDIS_LISTEN("redis.listen", SettingType.ADDRESS, "", "listen address for Redis clients (TCP)"),
     REDIS_ANNOUNCE(
             "redis.announce",

@@ -1,6 +1,7 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.feed.Delivery;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.CatalogChange.Author;
 import dev.quorate.metadata.CatalogEntry;
@@ -28,13 +29,24 @@ public final class Catalog {
     /// Entries without changes after which an applier is called, so that it can store its position.
     private static final int WATERMARK_ENTRIES = 1_000;
 
+    private static final int DELIVERY_ENTRIES_MAX = 256;
+
     private final MetadataClient metadata;
-    private final Observed.Changes changes;
+
+    private final Appliers appliers;
 
     /// Used by [dev.quorate.node.Quorate].
-    public Catalog(GroupZero zero, NodeBoot self, Observed.Changes changes) {
+    public Catalog(GroupZero zero, NodeBoot self, Appliers appliers) {
         metadata = new MetadataClient(zero, self);
-        this.changes = changes;
+        this.appliers = appliers;
+    }
+
+    /// Creates a catalog whose appliers are not part of a node's health.
+    ///
+    /// @deprecated use [dev.quorate.node.Quorate#catalog()]
+    @Deprecated
+    public Catalog(GroupZero zero, NodeBoot self, Observed.Changes changes) {
+        this(zero, self, new Appliers(zero, System::nanoTime, /* polls= */ true));
     }
 
     /// Applies a change, exactly once.
@@ -106,36 +118,36 @@ public final class Catalog {
     /// MiB.
     ///
     /// @param upTo index of the last change that `catalog` includes
-    /// @param catalog the whole catalog, in the application's format; at most 4 MiB
+    /// @param catalog the whole catalog, in the application's format; 1 byte to 4 MiB
     public void checkpoint(long upTo, byte[] catalog) {
+        if (catalog.length == 0) {
+            throw new IllegalArgumentException(
+                    "a checkpoint cannot be empty: encode a catalog without objects in at least one"
+                            + " byte");
+        }
         long _ = metadata.commit(new CatalogEntry.Checkpoint(upTo, Bytes.copyOf(catalog)));
     }
 
     /// Passes every entry with changes to an applier: each once, in order, from a position on that
     /// the applier has stored together with what it has applied.
     ///
-    /// The data of an entry is read with [MetadataCodec#decode]. A [CatalogEntry.Checkpoint]
-    /// replaces everything before it. An entry without data only advances the position.
+    /// The data of an entry is read with [CommittedEntry#changes]. A [CatalogEntry.Checkpoint]
+    /// replaces everything before it. An entry without data only advances the position. Delivery
+    /// continues after the index that the applier returns. Failures and stalls are reported as for
+    /// [ClusterMetadata#register(MetadataApplier, long)], which delivers all of group 0.
     ///
     /// @param after index of the last entry that the applier has applied; 0 for none
     /// @return ends with a [CompactedException] if entries after `after` are not kept, which
     ///   happens only if they were committed before the cluster was upgraded to version 2
     public Subscription register(MetadataApplier applier, long after) {
-        return Subscription.start("quorate-catalog", () -> feed(applier, after));
-    }
-
-    private void feed(MetadataApplier applier, long after) throws InterruptedException {
-        long applied = after;
-        long seen = 0;
-        while (!Thread.currentThread().isInterrupted()) {
-            MetadataView view = metadata.view();
-            List<CommittedEntry> entries = entriesAfter(applied, view);
-            if (!entries.isEmpty()) {
-                long reached = applier.apply(entries);
-                applied = Math.max(reached, entries.getLast().index());
-            }
-            seen = changes.await(seen);
-        }
+        return appliers.start(
+                "catalog",
+                applier,
+                after,
+                position -> {
+                    List<CommittedEntry> entries = entriesAfter(position, metadata.view());
+                    return entries.isEmpty() ? null : new Delivery.Entries(entries);
+                });
     }
 
     private static List<CommittedEntry> entriesAfter(long applied, MetadataView view) {
@@ -153,7 +165,11 @@ public final class Catalog {
                                     new CatalogEntry.Checkpoint(
                                             history.begins(), history.checkpoint()))));
         }
-        entries.addAll(history.entriesAfter(Math.max(applied, history.begins())));
+        entries.addAll(
+                history.entriesAfter(Math.max(applied, history.begins()), DELIVERY_ENTRIES_MAX));
+        if (entries.size() >= DELIVERY_ENTRIES_MAX) {
+            return entries;
+        }
         long last = entries.isEmpty() ? applied : entries.getLast().index();
         boolean isBehind = view.index() - applied >= WATERMARK_ENTRIES || !entries.isEmpty();
         if (isBehind && view.index() > last) {
@@ -175,23 +191,16 @@ public final class Catalog {
     public Subscription listen(long after, Listener listener) {
         return register(
                 entries -> {
-                    entries.forEach(entry -> pass(entry, listener));
+                    for (CommittedEntry entry : entries) {
+                        entry.changes().forEach(change -> pass(entry, change, listener));
+                    }
                     return entries.getLast().index();
                 },
                 after);
     }
 
-    private static void pass(CommittedEntry entry, Listener listener) {
-        if (!entry.data().isEmpty()) {
-            pass(entry, MetadataCodec.decode(entry.data()), listener);
-        }
-    }
-
     private static void pass(CommittedEntry at, MetadataEntry entry, Listener listener) {
         switch (entry) {
-            case MetadataEntry.Batch batch ->
-                    batch.entries().forEach(child -> pass(at, child, listener));
-            case CatalogEntry.Once once -> pass(at, once.entry(), listener);
             case CatalogEntry.Checkpoint checkpoint ->
                     listener.replaced(checkpoint.upTo(), checkpoint.catalog().toByteArray());
             case MetadataEntry.CatalogDdl ddl ->

@@ -9,6 +9,7 @@ public final class Subscription implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Thread thread;
 
     /// What a subscription does until it is interrupted.
@@ -42,6 +43,11 @@ public final class Subscription implements AutoCloseable {
         return subscription;
     }
 
+    /// Runs an action when the subscription is closed, before its thread is interrupted.
+    void onClose(Runnable action) {
+        var _ = closed.thenRun(action);
+    }
+
     /// Completes when the subscription was closed, and fails with what the listener has thrown.
     public CompletableFuture<Void> ended() {
         return ended.copy();
@@ -50,6 +56,7 @@ public final class Subscription implements AutoCloseable {
     /// Ends the subscription. A call of the listener that is running is interrupted.
     @Override
     public void close() {
+        closed.complete(null);
         thread.interrupt();
     }
 }

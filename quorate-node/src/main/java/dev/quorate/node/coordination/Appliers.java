@@ -1,0 +1,206 @@
+package dev.quorate.node.coordination;
+
+import dev.quorate.core.NodeEffect;
+import dev.quorate.feed.ApplierCursor;
+import dev.quorate.feed.Delivery;
+import dev.quorate.feed.MetadataBacklog;
+import dev.quorate.metadata.MetadataApplier;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.identity.GroupZero;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the appliers that the application has registered on a node, and watches them. Used by
+/// [dev.quorate.node.Quorate]. Thread-safe; no applier is called under a lock.
+public final class Appliers {
+    private static final Logger LOG = LoggerFactory.getLogger(Appliers.class);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration CONFIRM = Duration.ofSeconds(2);
+
+    private final GroupZero zero;
+    private final LongSupplier nanos;
+    private final MetadataBacklog backlog = new MetadataBacklog();
+    private final Map<Feed, Subscription> feeds = new LinkedHashMap<>();
+    private final boolean polls;
+    private boolean isClosed;
+
+    /// The entries that an applier is registered for.
+    interface Source {
+        /// What follows a position; null for nothing yet.
+        @Nullable Delivery after(long position);
+    }
+
+    /// @param nanos the monotonic clock
+    public Appliers(GroupZero zero, LongSupplier nanos) {
+        this(zero, nanos, /* polls= */ false);
+    }
+
+    /// @param polls whether [#advance] is never called, so that only the view of `zero` changes
+    Appliers(GroupZero zero, LongSupplier nanos, boolean polls) {
+        this.polls = polls;
+        this.zero = zero;
+        this.nanos = nanos;
+    }
+
+    /// Takes what the node has applied; does not block.
+    public synchronized void advance(NodeEffect.MetadataApplied applied) {
+        backlog.advance(applied.entries(), applied.state());
+        notifyAll();
+    }
+
+    /// Which applier has failed or stalled; empty if none has. Logs each stall once.
+    public synchronized String trouble() {
+        return feeds.keySet().stream()
+                .map(Feed::trouble)
+                .filter(one -> !one.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /// Ends all subscriptions.
+    public synchronized void close() {
+        isClosed = true;
+        List.copyOf(feeds.values()).forEach(Subscription::close);
+    }
+
+    synchronized MetadataView view() {
+        MetadataView published = zero.view();
+        return published.index() > backlog.state().index() ? published : backlog.state().view();
+    }
+
+    synchronized @Nullable Delivery allAfter(long position) {
+        return backlog.after(position);
+    }
+
+    /// @param kind names the source in messages
+    synchronized Subscription start(
+            String kind, MetadataApplier applier, long after, Source source) {
+        Feed feed = new Feed(kind, applier, new ApplierCursor(after), source);
+        feeds.keySet().removeIf(old -> old.applier.equals(applier) && !old.failure.isEmpty());
+        Subscription subscription = Subscription.start("quorate-" + kind, feed::run);
+        feeds.put(feed, subscription);
+        subscription.onClose(() -> remove(feed));
+        if (isClosed) {
+            subscription.close();
+        }
+        return subscription;
+    }
+
+    private synchronized void remove(Feed feed) {
+        feeds.remove(feed);
+    }
+
+    private synchronized boolean isOpen(Feed feed) {
+        return feeds.containsKey(feed);
+    }
+
+    private synchronized long index() {
+        return polls ? zero.view().index() : backlog.state().index();
+    }
+
+    private synchronized void awaitBeyond(long seen) throws InterruptedException {
+        while (index() <= seen) {
+            wait(polls ? PAUSE.toMillis() : 0);
+        }
+    }
+
+    /// One registration. Its own thread changes it, under the lock of [Appliers].
+    private final class Feed {
+        private final String name;
+        private final MetadataApplier applier;
+        private final ApplierCursor cursor;
+        private final Source source;
+        private volatile String failure = "";
+        private boolean wasStalled;
+
+        Feed(String kind, MetadataApplier applier, ApplierCursor cursor, Source source) {
+            name = "the %s applier %s".formatted(kind, applier.getClass().getName());
+            this.applier = applier;
+            this.cursor = cursor;
+            this.source = source;
+        }
+
+        void run() throws InterruptedException {
+            try {
+                while (isOpen(this)) {
+                    long seen = index();
+                    Delivery next = source.after(cursor.position());
+                    if (next != null) {
+                        deliver(next);
+                    } else if (cursor.position() > seen) {
+                        requireCommitted();
+                    } else {
+                        awaitBeyond(seen);
+                    }
+                }
+            } catch (RuntimeException | Error thrown) {
+                if (isOpen(this)) {
+                    failure =
+                            "%s failed after entry %d and gets no more entries until it is registered again: %s"
+                                    .formatted(name, cursor.position(), thrown);
+                    LOG.error("Applier stopped: {}", failure, thrown);
+                    throw thrown;
+                }
+            }
+        }
+
+        private void deliver(Delivery next) {
+            if (cursor.position() > 0 && next instanceof Delivery.State(var state)) {
+                LOG.info(
+                        "Entries {} to {} of group 0 are not kept; {} gets the state instead",
+                        cursor.position() + 1,
+                        state.index(),
+                        name);
+            }
+            synchronized (Appliers.this) {
+                cursor.offered(nanos.getAsLong());
+            }
+            long reached = next.to(applier);
+            synchronized (Appliers.this) {
+                if (cursor.returned(next, reached)) {
+                    return;
+                }
+            }
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+
+        /// The applier is ahead of this node, which is normal while the node replays its log.
+        private void requireCommitted() {
+            if (!zero.confirmOwnReplica(CONFIRM)) {
+                LockSupport.parkNanos(PAUSE.toNanos());
+            } else if (cursor.position() > view().index()) {
+                throw new IllegalStateException(
+                        ("its position is beyond the last entry of group 0, %d: it comes from"
+                             + " another cluster, or from before a restore or recovery. Register it"
+                             + " at 0")
+                                .formatted(index()));
+            }
+        }
+
+        String trouble() {
+            if (!failure.isEmpty()) {
+                return failure;
+            }
+            boolean isStalled = cursor.isStalled(nanos.getAsLong());
+            String trouble =
+                    isStalled
+                            ? "%s has stalled after entry %d: apply blocks, or does not return the index that it has reached"
+                                    .formatted(name, cursor.position())
+                            : "";
+            if (isStalled && !wasStalled) {
+                LOG.warn("Applier stalled: {}", trouble);
+            } else if (wasStalled && !isStalled) {
+                LOG.info("Applier resumed: {} is at entry {}", name, cursor.position());
+            }
+            wasStalled = isStalled;
+            return trouble;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class MigrationScenarioTest {
+    private static final GroupId G1 = new GroupId(1);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @Test
+    void aRequestedTransferIsRecorded() {
+        Simulation cluster =
+                Scenario.upgraded(
+                                new Simulation("migrations", 1, SimConfig.ordinary(3, 1))
+                                        .startAll(),
+                                3)
+                        .settle();
+        NodeId next = new NodeId(cluster.leader(G1).orElseThrow().value() % 3 + 1);
+
+        cluster.transfer(G1, next);
+
+        cluster.runUntil(
+                "the report",
+                () ->
+                        cluster.newestView().decisions().rows().stream()
+                                .anyMatch(row ->
+                                        row.decision()
+                                                .cause()
+                                                .startsWith(
+                                                        "leadership was transferred to " + next)),
+                LIMIT);
+    }
+
+    @Test
+    void theScenarioCompletesCancelsAndFailsMoves() {
+        Set<String> missing =
+                new TreeSet<>(
+                        Set.of(
+                                "",
+                                Operator.CANCELLED,
+                                "n4 does not answer, or its replica has lost data"));
+        for (long seed = 1; seed <= 60 && !missing.isEmpty(); seed++) {
+            Scenario.MIGRATIONS
+                    .play(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()))
+                    .newestView()
+                    .migrations()
+                    .ended()
+                    .forEach(end -> missing.remove(end.reason()));
+        }
+        assertThat(missing).isEmpty();
+    }
+}

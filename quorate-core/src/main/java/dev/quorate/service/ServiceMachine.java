@@ -265,10 +265,12 @@ final class ServiceMachine implements ShardedStateMachine {
             parts.add(new BytesWriter().text(name).i32(state.length()).finish());
             parts.add(state);
         });
-        BytesWriter results = new BytesWriter().i32(remembered.size());
-        remembered.forEach((name, result) -> results.bytes(name).bytes(result));
-        parts.add(results.finish());
-        return new Frozen(parts, hosted, states);
+        List<Bytes> results = new ArrayList<>(2 * remembered.size());
+        remembered.forEach((name, result) -> {
+            results.add(name);
+            results.add(result);
+        });
+        return new Frozen(parts, results, hosted, states);
     }
 
     /// Fails only the save or snapshot: the replica and its other services continue.
@@ -291,9 +293,14 @@ final class ServiceMachine implements ShardedStateMachine {
 
     /// The encoded state.
     ///
+    /// @param results names and kept results, alternating; encoded off the lane, as there may be
+    ///   millions
     /// @param states those of the parts that belong to a service, by its name
     private record Frozen(
-            List<Bytes> parts, Collection<Service<?, ?, ?>> hosted, Map<String, Bytes> states)
+            List<Bytes> parts,
+            List<Bytes> results,
+            Collection<Service<?, ?, ?>> hosted,
+            Map<String, Bytes> states)
             implements Checkpoint {
         /// Loads each state into a new instance, which is then dropped.
         @Override
@@ -309,11 +316,22 @@ final class ServiceMachine implements ShardedStateMachine {
 
         @Override
         public void writeTo(SnapshotWriter out) {
-            for (Bytes part : parts) {
-                byte[] bytes = part.toByteArray();
-                for (int at = 0; at < bytes.length; at += PIECE_BYTES) {
-                    out.write(bytes, at, Math.min(PIECE_BYTES, bytes.length - at));
+            parts.forEach(part -> write(part, out));
+            BytesWriter piece = new BytesWriter().i32(results.size() / 2);
+            for (Bytes next : results) {
+                if (piece.length() >= PIECE_BYTES) {
+                    write(piece.finish(), out);
+                    piece = new BytesWriter();
                 }
+                piece.bytes(next);
+            }
+            write(piece.finish(), out);
+        }
+
+        private static void write(Bytes part, SnapshotWriter out) {
+            byte[] bytes = part.toByteArray();
+            for (int at = 0; at < bytes.length; at += PIECE_BYTES) {
+                out.write(bytes, at, Math.min(PIECE_BYTES, bytes.length - at));
             }
         }
 

@@ -129,7 +129,7 @@ public final class Appliers {
 
         void run() throws InterruptedException {
             try {
-                while (isOpen(this)) {
+                while (isOpen(this) && !Thread.currentThread().isInterrupted()) {
                     long seen = index();
                     Delivery next = source.after(cursor.position());
                     if (next != null) {
@@ -145,7 +145,7 @@ public final class Appliers {
                     failure =
                             "%s failed after entry %d and gets no more entries until it is registered again: %s"
                                     .formatted(name, cursor.position(), thrown);
-                    LOG.error("Applier stopped: {}", failure, thrown);
+                    LOG.error("Applier stopped: {}", failure);
                     throw thrown;
                 }
             }

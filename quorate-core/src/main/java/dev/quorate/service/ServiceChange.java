@@ -19,6 +19,11 @@ public record ServiceChange<C, A extends @Nullable Object>(
         return new BytesWriter().bytes(command).bytes(answer).finish();
     }
 
+    /// Whether a change of a service is a command, and not another [ServiceEvent].
+    public static boolean isOne(Change change) {
+        return EventKind.isCommand(change);
+    }
+
     /// Decodes a change of a service.
     ///
     /// @throws IllegalArgumentException if this version of the program cannot decode it

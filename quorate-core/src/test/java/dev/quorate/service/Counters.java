@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A service with a number per key. Queries ask for a number of at least `query`, and wait for it.
-public final class Counters implements MovableState<Long, Long, Long, Map<String, Long>> {
+public class Counters implements MovableState<Long, Long, Long, Map<String, Long>> {
     static final Codec<Long> NUMBER =
             new Codec<>() {
                 @Override
@@ -21,7 +21,7 @@ public final class Counters implements MovableState<Long, Long, Long, Map<String
                 }
             };
 
-    private static final Codec<Map<String, Long>> TABLE =
+    static final Codec<Map<String, Long>> TABLE =
             new Codec<>() {
                 @Override
                 public Bytes encode(Map<String, Long> value) {
@@ -43,7 +43,7 @@ public final class Counters implements MovableState<Long, Long, Long, Map<String
                 }
             };
 
-    private final Map<String, Long> counts = new TreeMap<>();
+    final Map<String, Long> counts = new TreeMap<>();
 
     Counters() {}
 

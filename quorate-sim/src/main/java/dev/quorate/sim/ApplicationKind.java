@@ -5,10 +5,10 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 
 /// The state machines of an application.
-record ApplicationKind(StateMachineFactory factory) implements MachineKind {
+record ApplicationKind(StateMachineFactory factory, ServiceAudit audit) implements MachineKind {
     @Override
     public StoredMachine create(GroupId group) {
-        return new ApplicationMachine(factory, group);
+        return new ApplicationMachine(audit, group);
     }
 
     @Override

@@ -1,38 +1,42 @@
 package dev.quorate.sim;
 
-import dev.quorate.api.StateMachine;
-import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A state machine of an application, which keeps its state in memory. A flush stores a snapshot,
 /// from which the machine continues after a crash.
-final class ApplicationMachine implements StoredMachine {
-    private final StateMachineFactory factory;
+final class ApplicationMachine implements StoredMachine, ShardedStateMachine {
+    private final ServiceAudit audit;
     private final GroupId group;
-    private StateMachine live;
+    private ShardedStateMachine live;
     private byte @Nullable [] saved;
     private long savedIndex;
     private long appliedIndex;
 
-    ApplicationMachine(StateMachineFactory factory, GroupId group) {
-        this(factory, group, null, 0);
+    ApplicationMachine(ServiceAudit audit, GroupId group) {
+        this(audit, group, null, 0);
     }
 
     private ApplicationMachine(
-            StateMachineFactory factory, GroupId group, byte @Nullable [] saved, long savedIndex) {
-        this.factory = factory;
+            ServiceAudit audit, GroupId group, byte @Nullable [] saved, long savedIndex) {
+        this.audit = audit;
         this.group = group;
         this.saved = saved;
         this.savedIndex = savedIndex;
         appliedIndex = savedIndex;
-        live = factory.open(group);
+        live = audit.open(group);
         if (saved != null) {
             live.restore(savedIndex, new ByteArrayInputStream(saved)::read);
         }
@@ -41,7 +45,11 @@ final class ApplicationMachine implements StoredMachine {
     private byte[] snapshot() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try (Checkpoint state = live.checkpoint()) {
+            state.verify();
             state.writeTo(all::write);
+        } catch (UnloadableState failure) {
+            audit.unloadable(failure);
+            throw failure;
         }
         return all.toByteArray();
     }
@@ -53,7 +61,13 @@ final class ApplicationMachine implements StoredMachine {
 
     @Override
     public StoredMachine copy() {
-        return new ApplicationMachine(factory, group, saved, savedIndex);
+        return new ApplicationMachine(audit, group, saved, savedIndex);
+    }
+
+    @Override
+    public Copy copy(VShardId vshard) {
+        audit.moves(group, live, vshard);
+        return live.copy(vshard);
     }
 
     @Override
@@ -66,8 +80,26 @@ final class ApplicationMachine implements StoredMachine {
         return hash(Bytes.wrap(snapshot()));
     }
 
+    /// Hash of the states and kept results in a snapshot (`docs/formats/service.md`). It leaves out
+    /// the changes for watches, of which a replica may keep fewer after a restart.
     static long hash(Bytes snapshot) {
-        return Arrays.hashCode(snapshot.toByteArray());
+        BytesReader in = new BytesReader(snapshot);
+        long hash = in.u8();
+        for (int left = in.i32(); left > 0; left--) {
+            hash = Hash64.of(hash, Hash64.of(in.bytes()));
+            Bytes state = new BytesReader(in.bytes()).bytes();
+            for (int i = 0; i < state.length(); i++) {
+                hash = isOrderMark(state, i) ? hash : 31 * hash + state.at(i);
+            }
+        }
+        return Hash64.of(hash, Hash64.of(in.rest()));
+    }
+
+    /// `load` may copy a collection into another class; only the resulting order counts.
+    private static boolean isOrderMark(Bytes json, int at) {
+        return at > 0
+                && (json.at(at - 1) == '{' || json.at(at - 1) == '[')
+                && Character.isWhitespace(json.at(at));
     }
 
     @Override
@@ -77,7 +109,11 @@ final class ApplicationMachine implements StoredMachine {
 
     @Override
     public List<Bytes> apply(List<Command> commands) {
-        List<Bytes> results = live.apply(commands);
+        List<Bytes> results = new ArrayList<>();
+        for (Command command : commands) {
+            results.addAll(live.apply(List.of(command)));
+            audit.applied(group, live, command, results.getLast());
+        }
         appliedIndex = commands.getLast().index();
         return results;
     }
@@ -108,6 +144,31 @@ final class ApplicationMachine implements StoredMachine {
     }
 
     @Override
+    public boolean isMovable() {
+        return live.isMovable();
+    }
+
+    @Override
+    public List<VShardId> vshardsOf(Bytes command) {
+        return live.vshardsOf(command);
+    }
+
+    @Override
+    public List<VShardId> vshardsOfQuery(Bytes query) {
+        return live.vshardsOfQuery(query);
+    }
+
+    @Override
+    public Bytes loading(Bytes piece, List<Remembered> results) {
+        return live.loading(piece, results);
+    }
+
+    @Override
+    public Bytes removing(VShardId vshard) {
+        return live.removing(vshard);
+    }
+
+    @Override
     public Checkpoint checkpoint() {
         return live.checkpoint();
     }
@@ -131,7 +192,7 @@ final class ApplicationMachine implements StoredMachine {
     @Override
     public void destroy() {
         live.destroy();
-        live = factory.open(group);
+        live = audit.open(group);
         saved = null;
         savedIndex = 0;
         appliedIndex = 0;
@@ -141,6 +202,7 @@ final class ApplicationMachine implements StoredMachine {
     public void flush() {
         if (hasToLose()) {
             saved = snapshot();
+            audit.saved(group, live, saved);
             savedIndex = appliedIndex;
         }
     }

@@ -48,6 +48,13 @@ final class RequestClient implements SimNode.Clients {
         /// Reports that the operation was given up and may still take effect. For a read this is
         /// the same as [#refused].
         void inDoubt();
+
+        /// Offers the rejection of an attempt.
+        ///
+        /// @return whether the client handles it, so that the operation has ended
+        default boolean takesRejection(Outcome.Rejected refusal) {
+            return false;
+        }
     }
 
     /// An operation in progress.
@@ -303,6 +310,9 @@ final class RequestClient implements SimNode.Clients {
     private void rejected(Attempt attempt, Outcome.Rejected refusal) {
         rejected++;
         refused.merge(refusal.code(), 1L, Long::sum);
+        if (attempt.request.takesRejection(refusal)) {
+            return;
+        }
         boolean timeIsOver =
                 attempt.request.session() != null
                         && (refusal.code() == Outcome.Code.EXPIRED

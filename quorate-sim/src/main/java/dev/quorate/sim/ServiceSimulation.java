@@ -1,8 +1,12 @@
 package dev.quorate.sim;
 
+import dev.quorate.api.UnloadableState;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -10,7 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs an application's services on simulated clusters: with crashes, partitions, slow and full
-/// disks, and snapshots, in one thread and in simulated time. For unit tests.
+/// disks, snapshots, and moves of vShards if all states are [dev.quorate.service.MovableState]s, in
+/// one thread and in simulated time. For unit tests.
 ///
 /// ```java
 /// @Test
@@ -111,9 +116,38 @@ public final class ServiceSimulation {
     }
 
     private void run(long seed) {
+        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ false);
+        try {
+            simulate(seed, audit);
+        } catch (Violation | AssertionError | UnloadableState failure) {
+            String finding = audit.finding().isEmpty() ? diagnose(seed) : audit.finding();
+            throw new AssertionError(
+                    "seed 0x%x (-D%s=0x%x runs it alone): %s"
+                            .formatted(
+                                    seed,
+                                    SEED,
+                                    seed,
+                                    finding.isEmpty() ? failure.getMessage() : finding),
+                    failure);
+        }
+    }
+
+    /// Runs a failed seed again, to find the first key in which replicas differ; empty for none.
+    private String diagnose(long seed) {
+        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ true);
+        try {
+            simulate(seed, audit);
+        } catch (RuntimeException | AssertionError _) {
+            // the failure of the first run is reported
+        }
+        return audit.finding();
+    }
+
+    private void simulate(long seed, ServiceAudit audit) {
         Prng random = new Prng(seed ^ 0x5E41CEL);
         SimConfig config = SimConfig.drawn(random).withManySessionWrites();
         config = config.resized(3, 1 + random.nextInt(4));
+        boolean moves = services.whyNotMovable().isEmpty() && config.groups() > 1;
         Faults faults =
                 random.pick(
                         List.of(
@@ -130,22 +164,28 @@ public final class ServiceSimulation {
                         Variant.AS_DRAWN,
                         random.chance(0.5) ? config.withFrequentSnapshots(4) : config,
                         new SimTrace(),
-                        new ApplicationKind(services));
+                        new ApplicationKind(services, audit));
+        world.firstBuild = UpgradeOperator.NEW_BUILD;
         Model clients = model.get();
-        try {
-            new Simulation(
-                            world,
-                            (_, _, inspector, requests) ->
-                                    new ServiceWorkload(world, inspector, requests, clients))
-                    .startAll()
-                    .startClients()
-                    .storm(faults.withLossesMax(0), Duration.ofSeconds(5))
-                    .settle();
-        } catch (Violation | AssertionError failure) {
-            throw new AssertionError(
-                    "seed 0x%x (-D%s=0x%x runs it alone): %s"
-                            .formatted(seed, SEED, seed, failure.getMessage()),
-                    failure);
+        List<VShardId> used = new ArrayList<>();
+        Simulation simulation =
+                new Simulation(
+                                world,
+                                (_, nodes, inspector, requests) ->
+                                        new ServiceWorkload(
+                                                world, nodes, inspector, requests, clients, audit,
+                                                used))
+                        .startAll();
+        simulation
+                .runUntil(
+                        "the newest cluster version",
+                        () -> simulation.newestView().version() == ClusterVersion.LATEST,
+                        Duration.ofMinutes(1))
+                .startClients();
+        if (moves) {
+            simulation.shards.choose(used);
+            simulation.moveShards(Duration.ofMillis(random.pick(List.of(200, 1_000))));
         }
+        simulation.storm(faults.withLossesMax(0), Duration.ofSeconds(5)).settle();
     }
 }

@@ -5,6 +5,9 @@ import static java.util.stream.Collectors.joining;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RoutingTable;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
@@ -17,9 +20,14 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +37,35 @@ final class ServiceWorkload implements SimWorkload, State {
     private static final int SESSION_EPOCH = 9;
     private static final long WRITE_MICROS_MAX = 1_800_000_000L;
 
+    private static final int WATCHERS_MAX = 3;
+
     private final World world;
+    private final List<SimNode> nodes;
+    private final ServiceAudit audit;
+    private final List<VShardId> used;
+    private final Map<ServiceAudit.Key, SimWatcher> watchers = new LinkedHashMap<>();
+    private RoutingTable routing = RoutingTable.EMPTY;
+    private long routingIndex;
     private final ClusterInspector inspector;
     private final RequestClient requests;
     private final Model model;
     private final Prng random;
-    private final TreeMap<Integer, GroupId> open = new TreeMap<>();
+    private final TreeMap<Integer, VShardId> open = new TreeMap<>();
     private long lastSequence;
     private boolean running;
 
-    ServiceWorkload(World world, ClusterInspector inspector, RequestClient requests, Model model) {
+    /// @param used receives the vShards that clients write to
+    ServiceWorkload(
+            World world,
+            List<SimNode> nodes,
+            ClusterInspector inspector,
+            RequestClient requests,
+            Model model,
+            ServiceAudit audit,
+            List<VShardId> used) {
+        this.nodes = nodes;
+        this.audit = audit;
+        this.used = used;
         this.world = world;
         this.inspector = inspector;
         this.requests = requests;
@@ -50,6 +77,7 @@ final class ServiceWorkload implements SimWorkload, State {
     public void start() {
         if (!running) {
             running = true;
+            observe();
             for (int client = 0; client < world.config.load().clients(); client++) {
                 if (!open.containsKey(client)) {
                     think(client);
@@ -61,6 +89,44 @@ final class ServiceWorkload implements SimWorkload, State {
     @Override
     public void stop() {
         running = false;
+    }
+
+    /// Ends the run at the first finding, and lets the watchers count moves.
+    private void observe() {
+        requireNoFinding();
+        watchers.values().forEach(watcher -> watcher.observe(routing()));
+        world.events.after(2_000_000, this::observe);
+    }
+
+    private void requireNoFinding() {
+        if (!audit.finding().isEmpty()) {
+            throw new AssertionError(audit.finding());
+        }
+    }
+
+    /// The newest routing table that any node has had.
+    private RoutingTable routing() {
+        for (SimNode node : nodes) {
+            MetadataView view = node.view();
+            if (view != null && view.index() > routingIndex) {
+                routing = view.routing();
+                routingIndex = view.index();
+            }
+        }
+        return routing;
+    }
+
+    /// A command for the key is sent next.
+    private void use(ServiceAudit.Key key) {
+        if (!used.contains(key.vshard())) {
+            used.add(key.vshard());
+        }
+        if (watchers.size() < WATCHERS_MAX && !watchers.containsKey(key)) {
+            SimWatcher watcher =
+                    new SimWatcher(world, random.pick(nodes), requests, audit, key, routing());
+            watchers.put(key, watcher);
+            watcher.next();
+        }
     }
 
     private void think(int client) {
@@ -82,33 +148,50 @@ final class ServiceWorkload implements SimWorkload, State {
         // operations in progress show whether the groups serve
     }
 
-    /// Whether all groups have a leader, and no operation is in progress.
+    /// Whether all groups have a leader, no operation is in progress, and the watchers have every
+    /// change.
     @Override
     public boolean allServed() {
-        return unservedGroups().findAny().isEmpty();
+        return unservedGroups().findAny().isEmpty()
+                && watchers.values().stream().allMatch(SimWatcher::isUpToDate);
     }
 
     @Override
     public String unserved() {
-        return unservedGroups().map(inspector::describe).collect(joining("; "));
+        return Stream.concat(
+                        unservedGroups().map(inspector::describe),
+                        watchers.values().stream()
+                                .filter(watcher -> !watcher.isUpToDate())
+                                .map(watcher -> watcher + " lacks changes"))
+                .collect(joining("; "));
     }
 
     private Stream<GroupId> unservedGroups() {
-        return LongStream.rangeClosed(1, world.config.groups())
-                .mapToObj(GroupId::new)
-                .filter(group -> !inspector.isLed(group) || open.containsValue(group))
+        Stream<GroupId> groups =
+                routing().groups().isEmpty()
+                        ? Stream.of(GroupId.METADATA, new GroupId(1))
+                        : routing().groups().stream().map(GroupInfo::id);
+        return groups.filter(group ->
+                        !inspector.isLed(group)
+                                || open.values().stream()
+                                        .map(routing::groupOf)
+                                        .anyMatch(group::equals))
                 .filter(inspector::canServe);
     }
 
     @Override
     public int check() {
+        requireNoFinding();
         model.check(this);
         return 0;
     }
 
     private GroupId groupOf(String key) {
-        int vshard = KeySlot.vshardOf(Bytes.utf8(key).toByteArray()).value();
-        return new GroupId(1 + vshard % world.config.groups());
+        return Objects.requireNonNull(routing().groupOf(vshardOf(key)));
+    }
+
+    private static VShardId vshardOf(String key) {
+        return KeySlot.vshardOf(Bytes.utf8(key).toByteArray());
     }
 
     @Override
@@ -137,12 +220,17 @@ final class ServiceWorkload implements SimWorkload, State {
     }
 
     private record SimulatedOperation(
-            GroupId group,
+            Supplier<GroupId> owner,
             Bytes body,
             @Nullable ReadLevel level,
             @Nullable SessionKey session,
             Consumer<Bytes> then)
             implements RequestClient.Request {
+        @Override
+        public GroupId group() {
+            return owner.get();
+        }
+
         @Override
         public void answered(NodeId by, Outcome.Applied how) {
             then.accept(how.result());
@@ -179,9 +267,10 @@ final class ServiceWorkload implements SimWorkload, State {
         @Override
         public <C, Q extends @Nullable Object, A extends @Nullable Object> void write(
                 Service<C, Q, A> service, String key, C command, Consumer<Reply<A>> then) {
+            use(new ServiceAudit.Key(service.name(), key));
             SessionKey session =
                     new SessionKey(
-                            SessionKey.NO_VSHARD,
+                            vshardOf(key).value(),
                             SESSION_EPOCH,
                             number,
                             ++lastSequence,
@@ -203,13 +292,14 @@ final class ServiceWorkload implements SimWorkload, State {
                 @Nullable ReadLevel level,
                 @Nullable SessionKey session,
                 Consumer<Reply<A>> then) {
-            if (open.put(number, groupOf(key)) != null) {
+            if (open.put(number, vshardOf(key)) != null) {
                 throw new AssertionError("client " + number + " has an operation in progress");
             }
             requests.sendUntilAnswered(
                     new SimulatedOperation(
-                            groupOf(key),
-                            new ServiceRequest(service.name(), key, payload).encode(),
+                            () -> requests.groupOf(vshardOf(key).value()),
+                            new ServiceRequest(service.name(), key, payload)
+                                    .encode(service.version()),
                             level,
                             session,
                             answer -> {

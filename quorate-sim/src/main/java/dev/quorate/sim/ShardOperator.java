@@ -26,6 +26,9 @@ final class ShardOperator {
     private final Prng random;
     private boolean running;
 
+    /// The vShards that clients use; empty if those are the first ones.
+    private List<VShardId> used = List.of();
+
     /// Load by which the cluster itself moves vShards.
     final SyntheticLoad load;
 
@@ -42,6 +45,11 @@ final class ShardOperator {
         world.shardsMove = true;
         running = true;
         plan(everyNanosMax);
+    }
+
+    /// Moves only the vShards in this list, which may grow.
+    void choose(List<VShardId> vshards) {
+        used = vshards;
     }
 
     /// Starts a single move of a vShard.
@@ -73,7 +81,10 @@ final class ShardOperator {
     private void act() {
         MetadataView view = operator.newestView();
         SimNode through = random.pick(nodes);
-        VShardId vshard = new VShardId(random.nextInt(world.config.load().keys()));
+        VShardId vshard =
+                used.isEmpty()
+                        ? new VShardId(random.nextInt(world.config.load().keys()))
+                        : random.pick(used);
         GroupId source = view == null ? null : view.routing().groupOf(vshard);
         if (view == null || source == null || !through.isUp()) {
             return;

@@ -2,15 +2,17 @@ package dev.quorate.sim;
 
 import dev.quorate.service.Codec;
 import dev.quorate.service.CommandRefused;
+import dev.quorate.service.MovableState;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
-import dev.quorate.service.ServiceState;
 import dev.quorate.types.Bytes;
+import java.util.Collection;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Accounts that money is paid into and out of.
-final class Bank implements ServiceState<Long, Long, Long, String> {
+class Bank implements MovableState<Long, Long, Long, String> {
     private static final Codec<Long> NUMBER =
             codec(number -> Long.toString(number), text -> Long.valueOf(text));
     private static final Codec<String> TEXT = codec(text -> text, text -> text);
@@ -18,14 +20,17 @@ final class Bank implements ServiceState<Long, Long, Long, String> {
     private final TreeMap<String, Long> accounts = new TreeMap<>();
     private final LongSupplier bonus;
 
-    private Bank(LongSupplier bonus) {
+    Bank(LongSupplier bonus) {
         this.bonus = bonus;
     }
 
     /// @param bonus what each payment adds by mistake
     static Service<Long, Long, Long> service(LongSupplier bonus) {
-        return Service.of(
-                "bank", () -> new Bank(bonus), new Service.Codecs<>(NUMBER, NUMBER, NUMBER, TEXT));
+        return of(() -> new Bank(bonus));
+    }
+
+    static Service<Long, Long, Long> of(Supplier<Bank> state) {
+        return Service.of("bank", state, new Service.Codecs<>(NUMBER, NUMBER, NUMBER, TEXT));
     }
 
     private interface Writing<T> {
@@ -74,7 +79,31 @@ final class Bank implements ServiceState<Long, Long, Long, String> {
     }
 
     @Override
+    public String save(String key) {
+        return key + " " + accounts.get(key);
+    }
+
+    @Override
+    public Collection<String> keys() {
+        return accounts.keySet();
+    }
+
+    @Override
+    public void remove(String key) {
+        accounts.remove(key);
+    }
+
+    @Override
+    public void add(String saved) {
+        read(saved);
+    }
+
+    @Override
     public void load(String saved) {
+        read(saved);
+    }
+
+    private void read(String saved) {
         saved.lines()
                 .map(row -> row.split(" ", -1))
                 .forEach(row -> accounts.put(row[0], Long.valueOf(row[1])));

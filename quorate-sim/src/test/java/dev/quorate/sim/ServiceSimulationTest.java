@@ -10,6 +10,7 @@ import dev.quorate.sim.ServiceSimulation.Model;
 import dev.quorate.sim.ServiceSimulation.Reply;
 import dev.quorate.sim.ServiceSimulation.State;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// An application's service under simulated faults.
@@ -61,7 +62,7 @@ class ServiceSimulationTest {
                             last[0] = new Payments(bank);
                             return last[0];
                         })
-                .seeds(1, 30)
+                .seeds(1, Integer.getInteger("service.seeds", 30))
                 .run();
         assertThat(last[0].answered).isPositive();
     }
@@ -75,6 +76,38 @@ class ServiceSimulationTest {
                                 .seeds(1, 20)
                                 .run())
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("-Dquorate.seed=0x");
+                .hasMessageContainingAll(
+                        "-Dquorate.seed=0x", "of service bank differs between replicas");
+    }
+
+    @Test
+    void aForgetfulMethodIsNamedWithServiceAndKey() {
+        assertThatThrownBy(() ->
+                        simulate(() ->
+                                new Bank(() -> 0) {
+                                    @Override
+                                    public void add(String saved) {}
+                                }))
+                .hasMessageContainingAll(
+                        "key \"a", "of service bank differs after save(key) and add()");
+        assertThatThrownBy(() ->
+                        simulate(() ->
+                                new Bank(() -> 0) {
+                                    @Override
+                                    public void remove(String key) {}
+                                }))
+                .hasMessageContaining("after remove(key)");
+        assertThatThrownBy(() ->
+                        simulate(() ->
+                                new Bank(() -> 0) {
+                                    @Override
+                                    public void load(String saved) {}
+                                }))
+                .hasMessageContaining("after save() and load()");
+    }
+
+    private static void simulate(Supplier<Bank> state) {
+        Service<Long, Long, Long> bank = Bank.of(state);
+        ServiceSimulation.of(Services.of(bank), () -> new Payments(bank)).run();
     }
 }

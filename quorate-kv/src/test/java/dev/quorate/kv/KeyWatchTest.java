@@ -12,10 +12,14 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Watch;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +56,36 @@ class KeyWatchTest {
         }
 
         assertThat(seen).containsExactly("one", "two", "while away", "three");
+    }
+
+    @Test
+    void watchFollowsItsKeyToAnotherGroupAndBack() throws Exception {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> moved = new CompletableFuture<>();
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("kv"));
+                Quorate node = Quorate.startSingle(directory, machines);
+                Watch watch =
+                        KeyWatch.start(
+                                node,
+                                KEY,
+                                change -> {
+                                    moved.join();
+                                    seen.add(text(change));
+                                })) {
+            VShardId vshard = KeySlot.vshardOf(KEY);
+            GroupId owner = node.vshards().groupOf(vshard);
+            for (GroupId target : List.of(node.vshards().addGroup(owner), owner)) {
+                set(node, "before");
+                node.vshards().move(vshard, target);
+                set(node, "during");
+                assertThat(node.vshards().await(vshard, Duration.ofMinutes(1))).isTrue();
+            }
+            set(node, "after");
+            moved.complete(null);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> seen.contains("after") || watch.ended().isDone());
+        }
+        assertThat(seen).containsExactly("before", "during", "before", "during", "after");
     }
 
     private static void set(Quorate node, String value) throws Exception {

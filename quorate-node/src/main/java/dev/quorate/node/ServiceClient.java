@@ -4,11 +4,15 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.service.ChangesQuery;
+import dev.quorate.service.Codec;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
+import dev.quorate.service.ServiceEvent;
 import dev.quorate.service.ServiceRequest;
+import dev.quorate.service.WatchQuery;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
@@ -18,7 +22,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Access to a service from any node. Thread-safe.
@@ -28,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods throw, or their futures fail with, a [RejectedException] if the request was not applied
 /// and never will be, and an [UnknownException] if that is not known. An interrupted call throws
-/// the latter, and leaves the thread interrupted.
+/// the latter, and leaves the thread interrupted. A write whose `apply` throws anything but a
+/// [dev.quorate.service.CommandRefused] ends with a [ServiceFailedException].
 ///
 /// @param <C> commands
 /// @param <Q> queries
@@ -75,8 +82,13 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     /// Like [#write], without blocking.
     public CompletableFuture<A> writeAsync(String key, C command) {
-        CompletableFuture<Outcome> asked = session.submit(vshard(key), encode(key, command), limit);
-        return GivingUp.on(asked, asked.thenApply(this::answer));
+        CompletableFuture<Outcome> asked =
+                submit(
+                        key,
+                        command,
+                        (entry, left) -> session.submit(vshard(key), entry, left),
+                        refusal -> refusal);
+        return GivingUp.on(asked, asked.thenApply(this::result));
     }
 
     /// Applies a command once, however often and by whichever process it is sent with this id:
@@ -88,8 +100,13 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// Like [#writeOnce], without blocking.
     public CompletableFuture<A> writeOnceAsync(RequestId id, String key, C command) {
         CompletableFuture<Outcome> asked =
-                session.submitOnce(id, vshard(key), encode(key, command), limit);
-        return GivingUp.on(asked, asked.thenApply(this::answer));
+                submit(
+                        key,
+                        command,
+                        (entry, left) -> session.submitOnce(id, vshard(key), entry, left),
+                        // an earlier call may have been applied through another node
+                        refusal -> new Outcome.Unknown(refusal.sentence()));
+        return GivingUp.on(asked, asked.thenApply(this::result));
     }
 
     /// Queries the state of `key`; sees every write that was acknowledged before.
@@ -114,87 +131,179 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     ///   ([dev.quorate.api.NotYet])
     public CompletableFuture<Reading<A>> readAsync(
             String key, Q query, ReadLevel level, Duration deadline) {
+        int version = service.queries().versionOf(query);
         Bytes payload =
-                new ServiceRequest(service.name(), key, service.queries().encode(query)).encode();
-        // if the vShard moves meanwhile, a watch from this position ends at once
-        long epoch = node.shards().epochOf(vshard(key));
-        CompletableFuture<Outcome> asked =
-                node.shards().ask(vshard(key), payload, level, deadline, Reach.FORWARD);
-        return GivingUp.on(
-                asked,
-                asked.thenApply(outcome -> {
-                    long index = Outcomes.applied(outcome).at().index();
-                    return new Reading<>(answer(outcome), new Watch.Position(epoch, index));
-                }));
+                new ServiceRequest(service.name(), key, service.queries().encode(query))
+                        .encode(version == 1 ? ServiceRequest.UNVERSIONED : version);
+        CompletableFuture<Reading<A>> reading = new CompletableFuture<>();
+        ask(
+                vshard(key),
+                deadline,
+                time ->
+                        node.serviceUpgrade()
+                                .whenActive(
+                                        service.name(),
+                                        version,
+                                        time,
+                                        left ->
+                                                node.shards()
+                                                        .ask(
+                                                                vshard(key),
+                                                                payload,
+                                                                level,
+                                                                left,
+                                                                Reach.FORWARD),
+                                        refusal -> refusal),
+                reading);
+        return reading;
     }
 
-    /// Watches the commands that are applied to `key`.
+    /// Sends a query, and again if its vShard has moved meanwhile: the index of the reply could
+    /// belong to either log.
+    private void ask(
+            VShardId vshard,
+            Duration deadline,
+            Function<Duration, CompletableFuture<Outcome>> send,
+            CompletableFuture<Reading<A>> reading) {
+        long epoch = node.shards().epochOf(vshard);
+        long sinceNanos = System.nanoTime();
+        CompletableFuture<Outcome> asked = send.apply(deadline);
+        var _ = GivingUp.on(asked, reading);
+        var _ =
+                asked.thenAccept(
+                                outcome -> {
+                                    Outcome.Applied applied = Outcomes.applied(outcome);
+                                    if (epoch == node.shards().epochOf(vshard)) {
+                                        reading.complete(
+                                                new Reading<>(
+                                                        answer(
+                                                                ServiceAnswer.decode(
+                                                                        applied.result())),
+                                                        new Watch.Position(
+                                                                epoch, applied.at().index())));
+                                    } else {
+                                        long leftNanos =
+                                                deadline.toNanos()
+                                                        - (System.nanoTime() - sinceNanos);
+                                        ask(
+                                                vshard,
+                                                Duration.ofNanos(Math.max(1, leftNanos)),
+                                                send,
+                                                reading);
+                                    }
+                                })
+                        .exceptionally(failure -> {
+                            reading.completeExceptionally(failure);
+                            return null;
+                        });
+    }
+
+    /// Watches the commands that are applied to `key`, in whichever group it is. [#watchEvents]
+    /// also reports timeouts.
     ///
     /// @param after what the caller knows: the position of a [Reading] or of an earlier [Watch]
     /// @param consumer called for one change at a time
     public Watch watch(String key, Watch.Position after, Consumer<ServiceChange<C, A>> consumer) {
-        return Watch.start(
-                source(key), after, change -> consumer.accept(ServiceChange.of(service, change)));
+        return watchEvents(key, after, commandsTo(consumer));
     }
 
     /// Like [#watch(String, Watch.Position, Consumer)], with an index that the caller has read
     /// since the key was last moved to another group.
     public Watch watch(String key, long after, Consumer<ServiceChange<C, A>> consumer) {
-        return watch(after, consumer, source(key));
-    }
-
-    private Watch.Source source(String key) {
-        return Watch.source(
-                node.shards(),
-                vshard(key),
-                index -> new ChangesQuery(service.name(), key, index).encode());
+        return watch(key, new Watch.Position(node.shards().epochOf(vshard(key)), after), consumer);
     }
 
     /// Watches the commands that are applied to any key of a group. Indexes of different groups are
     /// independent of each other.
     public Watch watch(GroupId group, long after, Consumer<ServiceChange<C, A>> consumer) {
-        ReplicatedGroup watched = node.group(group);
-        return watch(
-                after,
-                consumer,
-                new Watch.Source() {
-                    @Override
-                    public CompletableFuture<Outcome> after(long index, Watch.Replica replica) {
-                        Bytes query = new ChangesQuery(service.name(), null, index).encode();
-                        return watched.ask(query, replica.level(), Watch.WAIT, replica.reach());
-                    }
-
-                    @Override
-                    public boolean isOpen() {
-                        return node.shards().isOpen();
-                    }
-                });
+        return watchEvents(group, after, commandsTo(consumer));
     }
 
-    private Watch watch(long after, Consumer<ServiceChange<C, A>> consumer, Watch.Source source) {
+    /// Watches everything that changes `key`: commands, and from cluster version 4 on also timeouts
+    /// and failed commands.
+    ///
+    /// @param after the position of a [Reading] or of an earlier [Watch]
+    /// @param consumer called for one event at a time
+    public Watch watchEvents(
+            String key, Watch.Position after, Consumer<ServiceEvent<C, A>> consumer) {
+        Watch.Source source =
+                Watch.following(
+                        node,
+                        vshard(key),
+                        index -> new ChangesQuery(service.name(), key, index).encode(),
+                        request -> new WatchQuery(service.name(), key, request).encode());
         return Watch.start(
-                source, after, change -> consumer.accept(ServiceChange.of(service, change)));
+                source, after, change -> consumer.accept(ServiceEvent.of(service, change)));
+    }
+
+    /// Watches everything that changes the keys of a group, including vShards that arrive and
+    /// leave. Ends with a [RejectedException] when the group is merged into another one.
+    public Watch watchEvents(GroupId group, long after, Consumer<ServiceEvent<C, A>> consumer) {
+        return Watch.start(
+                new GroupEvents(node, group, service.name()),
+                after,
+                change -> consumer.accept(ServiceEvent.of(service, change)));
+    }
+
+    private Consumer<ServiceEvent<C, A>> commandsTo(Consumer<ServiceChange<C, A>> consumer) {
+        return event -> {
+            if (event instanceof ServiceChange<C, A> change) {
+                consumer.accept(change);
+            }
+        };
     }
 
     private static VShardId vshard(String key) {
         return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Sends a command once all nodes have the version of the service that it needs.
+    ///
+    /// @param unsent the outcome if they do not have it in time
+    private CompletableFuture<Outcome> submit(
+            String key,
+            C command,
+            BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send,
+            Function<Outcome.Rejected, Outcome> unsent) {
+        int version = service.commands().versionOf(command);
+        Bytes entry = encode(key, command, version);
+        return node.serviceUpgrade()
+                .whenActive(
+                        service.name(), version, limit, left -> send.apply(entry, left), unsent);
+    }
+
     /// Encodes a command, and checks that it can be decoded: one that cannot would stop all
     /// replicas.
-    private Bytes encode(String key, C command) {
-        Bytes payload = service.commands().encode(command);
+    private Bytes encode(String key, C command, int version) {
+        boolean isLegacy = version == 1 && node.version() < ClusterVersion.V4;
+        Codec<C> codec = isLegacy ? service.commands().legacy() : service.commands();
+        Bytes payload = codec.encode(command);
         try {
-            var _ = service.commands().decode(payload);
+            var _ = codec.decode(payload);
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
                     "the command cannot be decoded again: " + malformed.getMessage(), malformed);
         }
-        return new ServiceRequest(service.name(), key, payload).encode();
+        return new ServiceRequest(service.name(), key, payload)
+                .encode(isLegacy ? ServiceRequest.UNVERSIONED : version);
     }
 
-    private A answer(Outcome outcome) {
-        return switch (ServiceAnswer.decode(Outcomes.applied(outcome).result())) {
+    private A result(Outcome write) {
+        ServiceAnswer answer = ServiceAnswer.decode(Outcomes.applied(write).result());
+        if (answer instanceof ServiceAnswer.Refused refused
+                && refused.isFailureOf(service.name())) {
+            throw new ServiceFailedException(refused.sentence(), null);
+        }
+        try {
+            return answer(answer);
+        } catch (IllegalArgumentException malformed) {
+            throw new ServiceFailedException(
+                    "the answer of " + service + " cannot be decoded", malformed);
+        }
+    }
+
+    private A answer(ServiceAnswer answer) {
+        return switch (answer) {
             case ServiceAnswer.Value(Bytes encoded) -> service.answers().decode(encoded);
             case ServiceAnswer.Refused(String sentence) ->
                     throw new RejectedException(

@@ -90,12 +90,13 @@ final class ServiceUpgrade {
     /// Sends a request as soon as the version that it needs is active.
     ///
     /// @param send gets the time that is left
-    /// @return its outcome, or a rejection if the version is not active within `limit`
+    /// @param unsent gives the outcome if the version is not active within `limit`
     CompletableFuture<Outcome> whenActive(
             String service,
             int version,
             Duration limit,
-            Function<Duration, CompletableFuture<Outcome>> send) {
+            Function<Duration, CompletableFuture<Outcome>> send,
+            Function<Outcome.Rejected, Outcome> unsent) {
         if (version == 1 || isActive(service, version)) {
             return send.apply(limit);
         }
@@ -105,7 +106,7 @@ final class ServiceUpgrade {
             while (!outcome.isDone()) {
                 Duration left = Duration.ofNanos(untilNanos - System.nanoTime());
                 if (closed || !left.isPositive()) {
-                    outcome.complete(rejection(service, version));
+                    outcome.complete(unsent.apply(rejection(service, version)));
                 } else if (isActive(service, version)) {
                     forward(send, left, outcome);
                 } else {
@@ -140,7 +141,7 @@ final class ServiceUpgrade {
         return new ServiceVersions(zero.view()).active(service) >= version;
     }
 
-    private Outcome rejection(String service, int version) {
+    private Outcome.Rejected rejection(String service, int version) {
         MetadataView view = zero.view();
         List<NodeId> lacking = new ServiceVersions(view).lacking(service, version);
         String why =

@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.node.Stock.Change.Delivered;
 import dev.quorate.node.Stock.Change.Sold;
+import dev.quorate.service.MovableState;
+import dev.quorate.service.Service;
 import dev.quorate.service.ServiceChange;
+import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.Services;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +117,129 @@ class ServiceClientTest {
                 assertThatThrownBy(() -> watch.ended().get())
                         .hasCauseInstanceOf(CompactedException.class);
             }
+        }
+    }
+
+    @Test
+    void aWatchFollowsItsKeyThroughAMoveAndAMerge() throws Exception {
+        try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE))) {
+            ServiceClient<Stock.Change, Integer, Integer> stock = node.service(Stock.SERVICE);
+            VShardId pens = KeySlot.vshardOf(Bytes.utf8("pen").toByteArray());
+            GroupId first = node.vshards().groupOf(pens);
+            GroupId second = node.vshards().addGroup(first);
+            Watch.Position from = stock.readWithIndex("pen", 0).position();
+            List<Integer> live = new CopyOnWriteArrayList<>();
+            List<Integer> late = new CopyOnWriteArrayList<>();
+
+            try (Watch _ = stock.watch("pen", from, change -> live.add(change.answer()))) {
+                stock.write("pen", new Delivered(1));
+                node.vshards().move(pens, second);
+                assertThat(node.vshards().await(pens, Duration.ofMinutes(1))).isTrue();
+                stock.write("pen", new Delivered(1));
+                try (Watch ofGroup = stock.watchEvents(second, 0, _ -> {})) {
+                    node.vshards().merge(second, first);
+                    assertThat(ofGroup.ended())
+                            .failsWithin(Duration.ofMinutes(1))
+                            .withThrowableThat()
+                            .withCauseInstanceOf(RejectedException.class);
+                }
+                stock.write("pen", new Delivered(1));
+                try (Watch _ = stock.watch("pen", from, change -> late.add(change.answer()))) {
+                    Trio.patiently().until(() -> live.size() >= 3 && late.size() >= 3);
+                }
+            }
+            assertThat(live).containsExactly(1, 2, 3).isEqualTo(late);
+        }
+    }
+
+    /// Cannot load the text "unloadable", and cannot encode "unencodable".
+    private static final class Fragile
+            implements MovableState<String, Void, Object, Map<String, Object>> {
+        private final Map<String, Object> values = new TreeMap<>();
+
+        @Override
+        public Object apply(ServiceCommand<String> put) {
+            Object value = put.command().equals("unencodable") ? new Object() : put.command();
+            values.put(put.key(), value);
+            return value instanceof String ? "" : value;
+        }
+
+        @Override
+        public Object query(String key, Void unused) {
+            return values.containsKey(key);
+        }
+
+        @Override
+        public Map<String, Object> save() {
+            return values;
+        }
+
+        @Override
+        public Map<String, Object> save(String key) {
+            return Map.of(key, values.get(key));
+        }
+
+        @Override
+        public void load(Map<String, Object> saved) {
+            if (saved.containsValue("unloadable")) {
+                throw new IllegalStateException("bad value");
+            }
+            add(saved);
+        }
+
+        @Override
+        public Collection<String> keys() {
+            return values.keySet();
+        }
+
+        @Override
+        public void add(Map<String, Object> saved) {
+            values.putAll(saved);
+        }
+
+        @Override
+        public void remove(String key) {
+            values.remove(key);
+        }
+    }
+
+    @Test
+    void aStateThatDoesNotLoadKeepsItsLogAndItsGroup() throws Exception {
+        Service<String, Void, Object> service = Json.service("fragile", Fragile::new);
+        String large = "x".repeat(1 << 20);
+        try (Quorate node = Quorate.startSingle(directory, Services.of(service))) {
+            ServiceClient<String, Void, Object> client =
+                    node.service(service).withDeadline(Duration.ofMinutes(1));
+            assertThatThrownBy(() -> client.write("k", "unencodable"))
+                    .isInstanceOf(ServiceFailedException.class);
+            client.write("{k}large", large);
+            Trio.patiently()
+                    .until(() ->
+                            node.lifecycle().describe().contains("service fragile cannot encode"));
+
+            VShardId vshard = KeySlot.vshardOf(Bytes.utf8("k").toByteArray());
+            GroupId owner = node.vshards().groupOf(vshard);
+            node.vshards().move(vshard, node.vshards().addGroup(owner));
+            assertThat(node.vshards().await(vshard, Duration.ofMinutes(1))).isTrue();
+            assertThat(node.vshards().groupOf(vshard)).isEqualTo(owner);
+
+            client.write("k", "unloadable");
+            client.write("{k}large", large);
+            Trio.patiently()
+                    .until(() ->
+                            node.lifecycle().describe().contains("service fragile cannot load"));
+        }
+        assertThat(isSaved(directory.resolve("states"))).isFalse();
+
+        try (Quorate node = Quorate.startSingle(directory, Services.of(service))) {
+            ServiceClient<String, Void, Object> client =
+                    node.service(service).withDeadline(Duration.ofMinutes(1));
+            assertThat(client.read("k")).isEqualTo(true);
+            client.write("k", large);
+            Trio.patiently()
+                    .until(() ->
+                            isSaved(directory.resolve("states"))
+                                    && node.lifecycle() instanceof Lifecycle.Ready);
         }
     }
 

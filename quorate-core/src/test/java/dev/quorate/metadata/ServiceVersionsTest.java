@@ -1,0 +1,65 @@
+package dev.quorate.metadata;
+
+import static dev.quorate.metadata.Samples.n;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.types.ClusterVersion;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// When a version of a service becomes active.
+class ServiceVersionsTest {
+    private MetadataState state = Samples.founded(3, 2, 3);
+    private long micros = 1_000;
+
+    @BeforeEach
+    void upgrade() {
+        for (int node = 1; node <= 3; node++) {
+            restart(node, 1);
+        }
+        MetadataEntry bump = Upgrade.finalization(state.view());
+        if (bump != null) {
+            apply(bump);
+        }
+    }
+
+    private void apply(MetadataEntry entry) {
+        state = Samples.appliedAt(state, ++micros, entry);
+    }
+
+    private void restart(int node, long boot) {
+        apply(
+                new TopologyChange.Rejoin(
+                        state.view()
+                                .topology()
+                                .node(n(node))
+                                .withIncarnation(boot)
+                                .withWire(new WireRange(1, ClusterVersion.LATEST))));
+    }
+
+    private ServiceVersions versions() {
+        return new ServiceVersions(state.view());
+    }
+
+    private void announce(int node, long boot, int version) {
+        apply(versions().announcement(new NodeBoot(n(node), boot), "s", version));
+    }
+
+    @Test
+    void everyNodeMustHaveAnnouncedItSinceItsLastStart() {
+        announce(1, 1, 3);
+        announce(2, 1, 2);
+        assertThat(versions().activation("s", 2)).isNull();
+
+        announce(3, 1, 2);
+        restart(2, 2);
+        assertThat(versions().lacking("s", 2)).containsExactly(n(2));
+
+        announce(2, 2, 2);
+        assertThat(versions().activation("s", 3)).isNull();
+        apply(versions().activation("s", 2));
+        restart(3, 2);
+        assertThat(versions().active("s")).isEqualTo(2);
+        assertThat(versions().active("other")).isEqualTo(1);
+    }
+}

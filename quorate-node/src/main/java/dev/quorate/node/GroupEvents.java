@@ -1,0 +1,42 @@
+package dev.quorate.node;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.service.ChangesQuery;
+import dev.quorate.service.WatchQuery;
+import dev.quorate.service.WatchRequest;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import java.util.concurrent.CompletableFuture;
+
+/// The events of a service in one group.
+record GroupEvents(Quorate node, GroupId group, String service) implements Watch.Source {
+    @Override
+    public CompletableFuture<Outcome> after(long index, Watch.Replica replica) {
+        return ask(new ChangesQuery(service, null, index).encode(), replica);
+    }
+
+    @Override
+    public boolean canFollow() {
+        return node.version() >= ClusterVersion.V4;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> follow(WatchRequest request, Watch.Replica replica) {
+        return ask(new WatchQuery(service, null, request).encode(), replica);
+    }
+
+    private CompletableFuture<Outcome> ask(Bytes query, Watch.Replica replica) {
+        return node.groupZero().view().routing().isRemoved(group)
+                ? RequestGateway.refuse(
+                        Outcome.Code.NO_SUCH_GROUP,
+                        Outcome.Retry.NEVER,
+                        group + " was merged into another group: watch that one")
+                : node.group(group).ask(query, replica.level(), Watch.WAIT, replica.reach());
+    }
+
+    @Override
+    public boolean isOpen() {
+        return node.shards().isOpen();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceCommand;
+import dev.quorate.service.ServiceState;
+import dev.quorate.service.Services;
+import dev.quorate.service.Since;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A rolling upgrade of an application whose command gets a new component.
+class ServiceUpgradeTest {
+    record Pay(long amount) {}
+
+    record PayWithFee(long amount, @Since(2) long fee) {}
+
+    private abstract static class Total<C> implements ServiceState<C, Void, Long, Long> {
+        long total;
+
+        @Override
+        public Long query(String key, Void unused) {
+            return total;
+        }
+
+        @Override
+        public Long save() {
+            return total;
+        }
+
+        @Override
+        public void load(Long saved) {
+            total = saved;
+        }
+    }
+
+    private static final Service<Pay, Void, Long> OLD =
+            Json.service(
+                    "pay",
+                    () ->
+                            new Total<Pay>() {
+                                @Override
+                                public Long apply(ServiceCommand<Pay> pay) {
+                                    total += pay.command().amount();
+                                    return total;
+                                }
+                            });
+    private static final Service<PayWithFee, Void, Long> NEW =
+            Json.service(
+                    "pay",
+                    () ->
+                            new Total<PayWithFee>() {
+                                @Override
+                                public Long apply(ServiceCommand<PayWithFee> pay) {
+                                    total += pay.command().amount() + pay.command().fee();
+                                    return total;
+                                }
+                            });
+
+    @TempDir Path directory;
+
+    @Test
+    void aNewComponentWaitsForTheLastNode() throws Exception {
+        try (Trio trio = new Trio(directory, Map.of()).hosting(Services.of(NEW))) {
+            trio.begin(1);
+            trio.begin(2);
+            trio.hosting(Services.of(OLD)).start(3);
+            trio.awaitReady(1);
+            ServiceClient<PayWithFee, Void, Long> client =
+                    trio.node(1).service(NEW).withDeadline(Duration.ofMinutes(2));
+
+            CompletableFuture<Long> waiting = client.writeAsync("k", new PayWithFee(100, 5));
+            assertThat(client.write("k", new PayWithFee(1, 0))).isEqualTo(1);
+            assertThatThrownBy(() ->
+                            client.withDeadline(Duration.ofMillis(100))
+                                    .write("k", new PayWithFee(7, 7)))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContainingAll("version 2 of service pay", "n3");
+            assertThat(waiting).isNotDone();
+
+            trio.stop(3);
+            trio.hosting(Services.of(NEW)).start(3);
+            assertThat(waiting.get()).isEqualTo(106);
+
+            // a node that returns to the old program reports it, and holds no request back
+            trio.stop(3);
+            trio.hosting(Services.of(OLD)).begin(3);
+            Trio.patiently()
+                    .until(() ->
+                            trio.node(3)
+                                    .status()
+                                    .toString()
+                                    .contains("start it with the newer program"));
+            assertThat(client.write("k", new PayWithFee(0, 1))).isEqualTo(107);
+        }
+    }
+}

@@ -21,6 +21,10 @@
       <artifactId>quorate-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-admin</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -46,6 +50,11 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-app</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,12 +1,14 @@
 package dev.quorate.examples;
 
 import dev.quorate.node.Json;
+import dev.quorate.node.Quorate;
 import dev.quorate.node.ServiceClient;
 import dev.quorate.service.CommandRefused;
+import dev.quorate.service.MovableState;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
-import dev.quorate.service.ServiceState;
 import dev.quorate.service.Services;
+import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 ///
 /// Commands: `open BOOK ACCOUNT AMOUNT`, `move BOOK FROM TO AMOUNT`, `show BOOK`.
 public final class Ledger
-        implements ServiceState<
+        implements MovableState<
                 Ledger.Entry, Void, Map<String, Long>, Map<String, SortedMap<String, Long>>> {
     static final Service<Entry, Void, Map<String, Long>> SERVICE =
             Json.service("ledger", Ledger::new);
@@ -60,32 +62,50 @@ public final class Ledger
         books.putAll(saved);
     }
 
+    @Override
+    public Collection<String> keys() {
+        return books.keySet();
+    }
+
+    @Override
+    public Map<String, SortedMap<String, Long>> save(String book) {
+        return Map.of(book, books.getOrDefault(book, new TreeMap<>()));
+    }
+
+    @Override
+    public void add(Map<String, SortedMap<String, Long>> saved) {
+        books.putAll(saved);
+    }
+
+    @Override
+    public void remove(String book) {
+        books.remove(book);
+    }
+
     /// Runs one node; see [ExampleNode].
     public static void main(String[] args) throws Exception {
-        ExampleNode.run(
-                args,
-                Services.of(SERVICE),
-                node -> {
-                    ServiceClient<Entry, Void, Map<String, Long>> ledger = node.service(SERVICE);
-                    return words ->
-                            switch (words.getFirst()) {
-                                case "open" ->
-                                        ledger.write(
-                                                        words.get(1),
-                                                        new Entry.Open(
-                                                                words.get(2),
-                                                                Long.parseLong(words.get(3))))
-                                                .toString();
-                                case "move" ->
-                                        ledger.write(
-                                                        words.get(1),
-                                                        new Entry.Move(
-                                                                words.get(2),
-                                                                words.get(3),
-                                                                Long.parseLong(words.get(4))))
-                                                .toString();
-                                default -> ledger.read(words.get(1)).toString();
-                            };
-                });
+        ExampleNode.run(args, Services.of(SERVICE), Ledger::commands);
+    }
+
+    static ExampleNode.Commands commands(Quorate node) {
+        ServiceClient<Entry, Void, Map<String, Long>> ledger = node.service(SERVICE);
+        return words ->
+                switch (words.getFirst()) {
+                    case "open" ->
+                            ledger.write(
+                                            words.get(1),
+                                            new Entry.Open(
+                                                    words.get(2), Long.parseLong(words.get(3))))
+                                    .toString();
+                    case "move" ->
+                            ledger.write(
+                                            words.get(1),
+                                            new Entry.Move(
+                                                    words.get(2),
+                                                    words.get(3),
+                                                    Long.parseLong(words.get(4))))
+                                    .toString();
+                    default -> ledger.read(words.get(1)).toString();
+                };
     }
 }

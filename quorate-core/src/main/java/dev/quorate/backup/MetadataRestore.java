@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// restore is loading. So each takes effect once, although any node may continue the restore, and
 /// none after a cancellation.
 public final class MetadataRestore {
-    /// Holds the number of the restore and how many of its steps are done.
-    private static final RegistryKey PROGRESS = new RegistryKey("restore", "metadata", "");
 
     private static final int BATCH_ENTRIES = 32;
 
@@ -92,13 +90,13 @@ public final class MetadataRestore {
         }
         List<MetadataEntry> batch = new ArrayList<>();
         batch.add(new RestoreStep(restore));
-        batch.add(put(view, PROGRESS, restore.number() + " " + (done + 1)));
+        batch.add(put(view, RestoreState.PROGRESS, restore.number() + " " + (done + 1)));
         batch.addAll(steps.get(done).apply(view));
         return new MetadataEntry.Batch(batch);
     }
 
     private int done(MetadataView view, RestoreState restore) {
-        RegistryValue value = view.registry().value(PROGRESS);
+        RegistryValue value = view.registry().value(RestoreState.PROGRESS);
         String progress = value == null ? "" : value.content().toUtf8();
         String prefix = restore.number() + " ";
         if (progress.startsWith(prefix)) {

@@ -136,7 +136,7 @@ public final class Coordinator {
     private PendingCall.Steps next(PendingCall call, String sequence) {
         SequenceAllocator.Block block =
                 blocks.computeIfAbsent(sequence, _ -> new SequenceAllocator.Block());
-        if (!block.serve(call)) {
+        if (!block.serve(call, context.view)) {
             allocator(sequence).next(call, block);
         }
         return call::isFinished;

@@ -6,12 +6,15 @@ import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Takes numbers of one sequence: one compare-and-set at a time, for all waiting calls together.
@@ -30,8 +33,14 @@ final class SequenceAllocator {
         private long last;
         private int left;
 
+        /// [RestoreState#PROGRESS] when they were taken.
+        private @Nullable RegistryValue restored;
+
         /// Finishes a call with the next number, if there is one.
-        boolean serve(PendingCall call) {
+        boolean serve(PendingCall call, MetadataView view) {
+            if (!Objects.equals(restored, view.registry().value(RestoreState.PROGRESS))) {
+                left = 0; // restored data may use these numbers
+            }
             if (left > 0 && !call.isFinished()) {
                 call.finish(new CallResult.Done(last - --left));
             }
@@ -79,7 +88,8 @@ final class SequenceAllocator {
             proposal = null;
         }
         for (Waiter waiter : waiters) {
-            boolean isServed = waiter.block != null && waiter.block.serve(waiter.call);
+            boolean isServed =
+                    waiter.block != null && waiter.block.serve(waiter.call, context.view);
             if (!isServed && context.isDue(waiter.call.untilNanos)) {
                 waiter.call.fail(failure);
             }
@@ -134,6 +144,9 @@ final class SequenceAllocator {
                 context.wake();
             } else if (waiter.block == null || !fillsBlock) {
                 fillsBlock |= waiter.block != null;
+                if (waiter.block != null) {
+                    waiter.block.restored = context.view.registry().value(RestoreState.PROGRESS);
+                }
                 last += waiter.count;
                 waiter.call.mayHaveEffect = true;
                 proposed.add(waiter);

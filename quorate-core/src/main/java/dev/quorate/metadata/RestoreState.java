@@ -18,6 +18,10 @@ public record RestoreState(String name, long number, Stage stage) {
     /// The setting with name and number of the restore that has ended last.
     public static final String LAST = "cluster.restored";
 
+    /// The value with the number of the last restore that has loaded metadata, and how many of its
+    /// entries for that are applied.
+    public static final RegistryKey PROGRESS = new RegistryKey("restore", "metadata", "");
+
     /// How far a restore has come. The order is part of the format: append only.
     public enum Stage {
         /// The vShards are closed to clients, and then checked for data. Nothing is deleted.

@@ -1,10 +1,6 @@
 package dev.quorate.service;
 
 import dev.quorate.api.ShardedStateMachine;
-import dev.quorate.api.ShardedStateMachine.Copy;
-import dev.quorate.api.StateMachine.Checkpoint;
-import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;

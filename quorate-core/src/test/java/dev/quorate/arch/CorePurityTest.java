@@ -110,6 +110,10 @@ class CorePurityTest {
                 .definedBy("dev.quorate.lane..")
                 .layer("recovery")
                 .definedBy("dev.quorate.recovery..")
+                .layer("backup")
+                .definedBy("dev.quorate.backup..")
+                .whereLayer("backup")
+                .mayOnlyBeAccessedByLayers("lane", "recovery")
                 .whereLayer("recovery")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("lane")
@@ -126,6 +130,7 @@ class CorePurityTest {
                 .mayOnlyBeAccessedByLayers("core")
                 .whereLayer("api")
                 .mayOnlyBeAccessedByLayers(
+                        "backup",
                         "coordination",
                         "recovery",
                         "metadata",
@@ -138,11 +143,12 @@ class CorePurityTest {
                         "core",
                         "lane")
                 .whereLayer("shard")
-                .mayOnlyBeAccessedByLayers("session", "core", "lane", "recovery")
+                .mayOnlyBeAccessedByLayers("backup", "session", "core", "lane", "recovery")
                 .whereLayer("placement")
                 .mayOnlyBeAccessedByLayers("wire", "core")
                 .whereLayer("metadata")
                 .mayOnlyBeAccessedByLayers(
+                        "backup",
                         "coordination",
                         "feed",
                         "placement",
@@ -154,7 +160,7 @@ class CorePurityTest {
                 .whereLayer("check")
                 .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane")
                 .whereLayer("session")
-                .mayOnlyBeAccessedByLayers("core", "lane", "recovery")
+                .mayOnlyBeAccessedByLayers("backup", "core", "lane", "recovery")
                 .whereLayer("raft")
                 .mayOnlyBeAccessedByLayers("check", "session", "wire", "core", "lane", "recovery")
                 .whereLayer("swim")

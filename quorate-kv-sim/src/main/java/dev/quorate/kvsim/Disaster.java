@@ -44,26 +44,36 @@ final class Disaster implements Survivors {
             new RegistryKey(IssuedNumbers.SEQUENCE, "orders", "");
 
     private final Map<NodeId, JournalReader> journals = new TreeMap<>();
-    private final SimStore store;
+    private final SimProgram program;
     private final SimCluster cluster;
     private final List<NodeId> all;
     private final List<NodeId> survivors;
 
-    /// Entries that no replica had applied before the disaster.
-    private final List<StoreOracle.Effect> tails = new ArrayList<>();
+    /// The part that depends on the program.
+    interface Judge {
+        /// Calls [Disaster#decide], while all nodes are down.
+        RecoveryDecision decide(Survivors survivors);
 
-    Disaster(SimStore store) {
-        this.store = store;
-        cluster = store.cluster;
+        /// Checks that a replica of the owner has all writes up to the reported log time.
+        void verify(VShardId vshard, long certainMicros, StateMachine replica);
+    }
+
+    static RecoveryDecision decide(Survivors survivors) {
+        return RecoveryDecision.of(survivors, INDEX_GAP, Long.MAX_VALUE);
+    }
+
+    Disaster(SimProgram program) {
+        this.program = program;
+        cluster = program.cluster;
         all = LongStream.rangeClosed(1, cluster.config().nodes()).mapToObj(NodeId::new).toList();
         List<NodeId> shuffled = new ArrayList<>(all);
-        Collections.shuffle(shuffled, store.random);
+        Collections.shuffle(shuffled, program.random);
         survivors =
                 shuffled
                         .subList(
                                 0,
                                 1
-                                        + store.random.nextInt(
+                                        + program.random.nextInt(
                                                 all.size()
                                                         - (cluster.config().replicas() == 3
                                                                 ? 2
@@ -77,32 +87,32 @@ final class Disaster implements Survivors {
     /// move.
     void fallBehind() {
         cluster.simulation().heal().run(Duration.ofMillis(300));
-        GroupId missed = new GroupId(store.random.nextInt(cluster.config().groups() + 1));
+        GroupId missed = new GroupId(program.random.nextInt(cluster.config().groups() + 1));
         boolean splits = missed.equals(GroupId.METADATA);
         MetadataView view = Objects.requireNonNull(cluster.view());
         if (splits) {
-            cluster.propose(store.random.pick(all), new MoveOperator(store).creation(view));
+            cluster.propose(program.random.pick(all), new MoveOperator(program).creation(view));
         }
-        if (store.random.chance(0.3)) {
-            cluster.simulation().crash(store.random.pick(survivors));
+        if (program.random.chance(0.3)) {
+            cluster.simulation().crash(program.random.pick(survivors));
         } else {
             survivors.forEach(node -> cluster.simulation().dropMessages(missed, node));
         }
         GroupId target = splits ? view.routing().nextGroup() : missed;
-        store.repeat(Duration.ofMillis(150), () -> moveTo(target));
+        program.repeat(Duration.ofMillis(150), () -> moveTo(target));
         cluster.propose(
-                store.random.pick(all),
+                program.random.pick(all),
                 new RegistryChange.Put(
                         SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
     }
 
     private void moveTo(GroupId target) {
         MetadataView view = cluster.view();
-        VShardId vshard = store.random.pick(CommandMix.VSHARDS);
+        VShardId vshard = program.random.pick(CommandMix.VSHARDS);
         GroupId source = view == null ? null : view.routing().groupOf(vshard);
         if (source != null) {
             cluster.propose(
-                    store.random.pick(all),
+                    program.random.pick(all),
                     new VShardMove.Prepare(vshard, source, target, VShardMove.PAUSE_MICROS));
         }
     }
@@ -110,22 +120,21 @@ final class Disaster implements Survivors {
     /// Loses the nodes, recovers the cluster and checks it.
     ///
     /// @return false if the recovery was refused or is not needed, so that the run ends
-    boolean strike() {
-        store.stop();
-        store.lateSteps.stop();
+    boolean strike(Judge judge) {
+        program.stop();
+        program.lateSteps.stop();
         long lastNumber = lastNumber();
         List<NodeId> lost = all.stream().filter(node -> !survivors.contains(node)).toList();
         lost.forEach(cluster::retire);
-        if (store.random.chance(0.3)) {
+        if (program.random.chance(0.3)) {
             revoke(lost);
         }
         all.forEach(cluster.simulation()::crash);
 
-        store.oracle.divert(tails::add);
         survivors.forEach(node -> journals.put(node, cluster.readJournal(node)));
         RecoveryDecision decision;
         try {
-            decision = RecoveryDecision.of(this, INDEX_GAP, Long.MAX_VALUE);
+            decision = judge.decide(this);
         } catch (RecoveryRefused refused) {
             if (Stream.of("has its majority", "was installing", "usable replica", "never founded")
                     .noneMatch(String.valueOf(refused.getMessage())::contains)) {
@@ -142,28 +151,28 @@ final class Disaster implements Survivors {
                         + ": "
                         + decision.vshards().subList(0, CommandMix.VSHARDS.size()));
         // twice, as after a crash before its end
-        for (int left = 1 + store.random.nextInt(2); left > 0; left--) {
+        for (int left = 1 + program.random.nextInt(2); left > 0; left--) {
             write(decision);
         }
         cluster.simulation().heal();
-        FinalChecks checks = new FinalChecks(store);
-        checks.awaitRest();
+        ClusterRest rest = new ClusterRest(program);
+        rest.await();
         // states that differ only in keys that expire soon cannot be told apart
         cluster.simulation().run(Duration.ofMillis(1_200));
-        checks.awaitRest();
-        store.oracle.divert(null);
+        rest.await();
+
         for (VShardId vshard : CommandMix.VSHARDS) {
-            verify(
+            judge.verify(
                     vshard,
                     decision.vshards().get(vshard.value()).certainMicros(),
-                    checks.owners(vshard).getFirst());
+                    rest.owners(vshard).getFirst());
         }
         if (lastNumber() < lastNumber) {
             throw cluster.unsafe("after the recovery a sequence issues " + lastNumber + " again");
         }
-        store.count("recoveries");
+        program.count("recoveries");
         if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
-            store.count("recoveries with copies");
+            program.count("recoveries with copies");
         }
         return true;
     }
@@ -220,43 +229,6 @@ final class Disaster implements Survivors {
 
     @Override
     public StateMachine blank(GroupId group) {
-        return store.create(group);
-    }
-
-    /// The vShard holds an earlier state of the model, with all writes up to the reported time. The
-    /// model continues from it.
-    private void verify(VShardId vshard, long certainMicros, StateMachine replica) {
-        long micros = store.oracle.laterMicros();
-        List<RedisCall> reads = store.commands.whole(vshard);
-        List<String> found = store.oracle.direct.read(replica, reads, micros);
-        ShardHistory history = store.oracle.history(vshard);
-        for (ShardHistory.State state : history.from(0).reversed()) {
-            for (ShardHistory.State candidate : withTails(vshard, state)) {
-                if (candidate.replies(reads, micros).equals(found)) {
-                    history.add(new ShardHistory.State(candidate.keys(), 0));
-                    history.acknowledged = history.version();
-                    return;
-                }
-            }
-            if (state.stampMicros() <= certainMicros) {
-                break;
-            }
-        }
-        throw cluster.unsafe(
-                "after the recovery %s should have all writes up to log time %d, but holds %s; the model has %s"
-                        .formatted(vshard, certainMicros, found, history.latest()));
-    }
-
-    /// A state, and that state followed by the entries that the recovery has committed in one
-    /// group.
-    private List<ShardHistory.State> withTails(VShardId vshard, ShardHistory.State state) {
-        Map<GroupId, ShardHistory.State> extended = new TreeMap<>();
-        for (StoreOracle.Effect effect : tails) {
-            if (effect.vshard().equals(vshard)) {
-                extended.put(
-                        effect.group(), effect.after(extended.getOrDefault(effect.group(), state)));
-            }
-        }
-        return Stream.concat(extended.values().stream(), Stream.of(state)).toList();
+        return program.create(group);
     }
 }

@@ -1,34 +1,26 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.core.GroupStatus;
 import dev.quorate.metadata.GroupInfo;
-import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.VShardMoves;
-import dev.quorate.raft.RaftEffect;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
-import dev.quorate.types.GroupId;
-import dev.quorate.types.Member;
-import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// What must hold once faults and operators have stopped.
 final class FinalChecks {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = ClusterRest.LIMIT;
 
     private final SimStore store;
     private final SimCluster cluster;
+    private final ClusterRest rest;
 
     FinalChecks(SimStore store) {
         this.store = store;
         cluster = store.cluster;
+        rest = new ClusterRest(store);
     }
 
     /// Every operation ends, every vShard serves, every replica equals the model, and deleting all
@@ -37,20 +29,15 @@ final class FinalChecks {
         store.stop();
         store.lateSteps.stop();
         cluster.simulation().heal();
-        cluster.await("all operations to end", LIMIT, () -> backups.settle() + unfinished());
+        cluster.await("all operations to end", LIMIT, () -> backups.settle() + rest.unfinished());
         for (VShardId vshard : CommandMix.VSHARDS) {
             serve(() -> store.commands.call(RedisCall.Kind.WRITE, vshard, "incrby @n N"), backups);
             serve(() -> store.commands.call(RedisCall.Kind.READ, vshard, "get @n"), backups);
         }
-        cluster.await("replicas to be equal", LIMIT, () -> backups.settle() + unfinished());
+        cluster.await("replicas to be equal", LIMIT, () -> backups.settle() + rest.unfinished());
         CommandMix.VSHARDS.forEach(this::requireModel);
         serve(() -> RedisCall.FLUSHALL, backups);
         cluster.await("all rows to be removed", LIMIT, this::leftovers);
-    }
-
-    /// Waits until no client, move or replica is busy.
-    void awaitRest() {
-        cluster.await("the cluster to come to rest", LIMIT, this::unfinished);
     }
 
     private void serve(Supplier<RedisCall> calls, BackupOperator backups) {
@@ -70,9 +57,10 @@ final class FinalChecks {
 
     /// What the groups have recorded about a vShard, for failure messages.
     private String ownership(VShardId vshard) {
-        StringBuilder text = new StringBuilder("routed to " + view().routing().groupOf(vshard));
-        for (GroupInfo group : view().routing().groups()) {
-            machines(group.id()).stream()
+        StringBuilder text =
+                new StringBuilder("routed to " + rest.view().routing().groupOf(vshard));
+        for (GroupInfo group : rest.view().routing().groups()) {
+            rest.machines(group.id()).stream()
                     .limit(1)
                     .forEach(one ->
                             text.append(
@@ -84,66 +72,11 @@ final class FinalChecks {
         return text.toString();
     }
 
-    private MetadataView view() {
-        return Objects.requireNonNull(cluster.view());
-    }
-
-    private String unfinished() {
-        MetadataView view = view();
-        if (store.inFlight() > 0 || !view.founded()) {
-            return "clients wait";
-        }
-        if (!view.vshardMoves().equals(VShardMoves.EMPTY)) {
-            return view.vshardMoves() + " among " + view.routing().groups();
-        }
-        for (GroupInfo group : view.routing().groups()) {
-            List<GroupStatus> replicas =
-                    store.nodes().stream()
-                            .flatMap(node -> cluster.status(node, group.id()).stream())
-                            .toList();
-            GroupStatus leader =
-                    replicas.stream()
-                            .filter(one -> one.role() == RaftEffect.RoleName.LEADER)
-                            .max(Comparator.comparingLong(GroupStatus::term))
-                            .orElse(null);
-            if (leader == null || hosts(group.id()).isEmpty()) {
-                return group.id() + " has no leader";
-            }
-            for (NodeId node : hosts(group.id())) {
-                GroupStatus replica = cluster.status(node, group.id()).orElse(null);
-                if (replica == null
-                        || replica.term() != leader.term()
-                        || replica.appliedIndex() != leader.last().index()) {
-                    return group.id() + " lags on " + node;
-                }
-            }
-        }
-        return "";
-    }
-
-    private List<NodeId> hosts(GroupId group) {
-        return Objects.requireNonNull(view().routing().group(group)).voters().stream()
-                .map(Member::node)
-                .filter(store.nodes()::contains)
-                .toList();
-    }
-
-    private List<StoredMachine> machines(GroupId group) {
-        return hosts(group).stream()
-                .flatMap(node -> Stream.ofNullable(cluster.machines(node).get(group)))
-                .toList();
-    }
-
-    /// The replicas of the group that owns a vShard.
-    List<StoredMachine> owners(VShardId vshard) {
-        return machines(Objects.requireNonNull(view().routing().groupOf(vshard)));
-    }
-
     private void requireModel(VShardId vshard) {
         long micros = store.oracle.laterMicros();
         List<RedisCall> reads = store.commands.whole(vshard);
         List<String> expected = store.oracle.history(vshard).latest().replies(reads, micros);
-        for (StoredMachine replica : owners(vshard)) {
+        for (StoredMachine replica : rest.owners(vshard)) {
             List<String> found = store.oracle.direct.read(replica, reads, micros);
             if (!found.equals(expected)) {
                 throw cluster.unsafe(
@@ -151,13 +84,13 @@ final class FinalChecks {
                                 .formatted(vshard, found, expected));
             }
         }
-        if (owners(vshard).stream().map(StoredMachine::stateHash).distinct().count() != 1) {
+        if (rest.owners(vshard).stream().map(StoredMachine::stateHash).distinct().count() != 1) {
             throw cluster.unsafe("the replicas of " + vshard + " differ in their rows");
         }
     }
 
     private String leftovers() {
-        String busy = unfinished();
+        String busy = rest.unfinished();
         if (!busy.isEmpty()) {
             return busy;
         }
@@ -168,8 +101,8 @@ final class FinalChecks {
             store.admin.send(List.of(RedisCall.FLUSHALL), _ -> {});
             return "keys are left";
         }
-        for (GroupInfo group : view().routing().groups()) {
-            for (StoredMachine replica : machines(group.id())) {
+        for (GroupInfo group : rest.view().routing().groups()) {
+            for (StoredMachine replica : rest.machines(group.id())) {
                 if (StoredRows.of(replica).userRows() > 0) {
                     return group.id() + " has " + StoredRows.of(replica);
                 }

@@ -20,16 +20,16 @@ import java.util.stream.IntStream;
 
 /// Moves vShards and leaders at random, creates and merges groups, and cancels moves.
 final class MoveOperator {
-    private final SimStore store;
+    private final SimProgram program;
     private final SimCluster cluster;
     private final Prng random;
     private final double cancelChance;
 
-    MoveOperator(SimStore store) {
-        this.store = store;
+    MoveOperator(SimProgram program) {
+        this.program = program;
 
-        cluster = store.cluster;
-        random = store.random;
+        cluster = program.cluster;
+        random = program.random;
         cancelChance = random.pick(List.of(0.1, 0.6));
     }
 
@@ -40,7 +40,7 @@ final class MoveOperator {
         if (view == null || source == null) {
             return;
         }
-        NodeId node = random.pick(store.nodes());
+        NodeId node = random.pick(program.nodes());
         List<GroupInfo> groups = view.routing().groups();
         GroupId target = random.pick(groups.subList(1, groups.size())).id();
         int founded = cluster.config().groups();
@@ -73,7 +73,7 @@ final class MoveOperator {
     }
 
     private List<Member> replicas(MetadataView view) {
-        List<NodeId> nodes = new ArrayList<>(store.nodes());
+        List<NodeId> nodes = new ArrayList<>(program.nodes());
         Collections.shuffle(nodes, random);
         return IntStream.range(0, Math.min(nodes.size(), cluster.config().replicas()))
                 .mapToObj(i -> new Member(nodes.get(i), new ReplicaId(view.nextReplicaId() + i)))
@@ -86,8 +86,8 @@ final class MoveOperator {
         if (move == null) {
             return;
         }
-        store.count("cancellations");
-        cluster.propose(random.pick(store.nodes()), new VShardMove.Cancel(vshard, move.epoch()));
-        store.lateSteps.lag(random.pick(store.nodes()));
+        program.count("cancellations");
+        cluster.propose(random.pick(program.nodes()), new VShardMove.Cancel(vshard, move.epoch()));
+        program.lateSteps.lag(random.pick(program.nodes()));
     }
 }

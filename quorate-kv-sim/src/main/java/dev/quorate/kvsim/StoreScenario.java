@@ -74,7 +74,7 @@ public enum StoreScenario implements ApplicationScenario {
         FinalChecks checks = new FinalChecks(store);
         BackupOperator backups = new BackupOperator(store);
         cluster.simulation().heal();
-        checks.awaitRest();
+        new ClusterRest(store).await();
         startLoad(store, backups);
         switch (this) {
             case STORE, STORE_CALM -> cluster.storm(1);
@@ -90,7 +90,7 @@ public enum StoreScenario implements ApplicationScenario {
                 cluster.storm(0.4);
                 disaster.fallBehind();
                 cluster.simulation().run(Duration.ofMillis(store.random.nextInt(800)));
-                if (!disaster.strike()) {
+                if (!disaster.strike(new RecoveredStore(store))) {
                     return;
                 }
                 startLoad(store, backups);
@@ -119,6 +119,10 @@ public enum StoreScenario implements ApplicationScenario {
         if (this == STORE_CALM) {
             return Faults.NONE;
         }
+        return drawFaults(random);
+    }
+
+    static Faults drawFaults(Prng random) {
         Faults faults =
                 random.pick(
                         List.of(
@@ -131,7 +135,7 @@ public enum StoreScenario implements ApplicationScenario {
         return faults.withLossesMax(0);
     }
 
-    private SimConfig config(Prng random) {
+    SimConfig config(Prng random) {
         int nodes = this == STORE_RECOVER ? 3 + random.nextInt(3) : random.pick(List.of(3, 3, 4));
         int replicas = this == STORE_RECOVER ? random.pick(List.of(1, 2, 3, 3, 3)) : 3;
         // pieces of moves are an eighth of the room for requests

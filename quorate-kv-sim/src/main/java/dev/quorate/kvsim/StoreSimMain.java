@@ -1,14 +1,20 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimMain;
-import java.util.List;
+import java.util.stream.Stream;
 
-/// The command `quorate sim`, with the scenarios of the store.
+/// The command `quorate sim`, with the scenarios of the store and of services.
 public final class StoreSimMain {
     private StoreSimMain() {}
 
     /// See [SimMain#main(String[])].
     public static void main(String[] arguments) {
-        SimMain.main(arguments, List.of(StoreScenario.values()));
+        SimMain.main(
+                arguments,
+                Stream.<ApplicationScenario>concat(
+                                Stream.of(StoreScenario.values()),
+                                Stream.of(ServiceScenario.values()))
+                        .toList());
     }
 }

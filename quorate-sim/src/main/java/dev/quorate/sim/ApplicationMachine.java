@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.ShardedStateMachine.Copy;
+import dev.quorate.api.StateExport;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
@@ -166,6 +167,16 @@ final class ApplicationMachine implements StoredMachine, ShardedStateMachine {
     @Override
     public Bytes removing(VShardId vshard) {
         return live.removing(vshard);
+    }
+
+    @Override
+    public @Nullable StateExport openExport() {
+        return live.openExport();
+    }
+
+    @Override
+    public List<String> backupFormats() {
+        return live.backupFormats();
     }
 
     @Override

@@ -232,6 +232,11 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
+        public boolean isMovable() {
+            return sharded.isMovable();
+        }
+
+        @Override
         public Bytes removing(VShardId vshard) {
             return sharded.removing(vshard);
         }

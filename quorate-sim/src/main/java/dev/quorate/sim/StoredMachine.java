@@ -1,9 +1,17 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.service.Services;
+import dev.quorate.types.GroupId;
 
 /// A state machine together with its storage, which outlives crashes of the node.
 public interface StoredMachine extends StateMachine {
+    /// The machine of a group of services; a flush stores a snapshot.
+    static StoredMachine of(Services services, GroupId group) {
+        return new ApplicationMachine(
+                new ServiceAudit(services, /* comparesEveryEntry= */ false), group);
+    }
+
     /// The machine as found after a crash at this moment: what was not flushed may be lost.
     StoredMachine crashed(Prng random);
 

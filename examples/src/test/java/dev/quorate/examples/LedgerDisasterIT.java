@@ -1,0 +1,151 @@
+package dev.quorate.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.node.Founders;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backup, restore and recovery of an application, with its processes and those of `quorate`.
+class LedgerDisasterIT {
+    private static final int BOOKS = 12;
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @TempDir Path directory;
+    private final List<ExampleProcess> processes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        processes.forEach(ExampleProcess::kill);
+    }
+
+    @Test
+    void theLedgerIsRestoredIntoASmallerClusterAndRecoveredFromOneNode() throws Exception {
+        ExampleProcess first = found("old", 3, 2);
+        Path survivor = directory.resolve("old/node-1");
+        Path backups = directory.resolve("backups");
+        for (int book = 0; book < BOOKS; book++) {
+            first.execute("open book%d ada %d".formatted(book, book));
+        }
+        first.execute("define");
+        assertThat(first.execute("invoice")).isEqualTo("1");
+        long token = Long.parseLong(first.execute("token"));
+        assertThat(quorate(0, "backup", backups, "--dir", survivor))
+                .doesNotContain("the one before");
+
+        first.execute("open later bob 7");
+        assertThat(first.execute("invoice")).isEqualTo("2");
+        await().atMost(LIMIT)
+                .until(() -> {
+                    first.execute("open filler " + "x".repeat(200_000) + " 0");
+                    return first.execute("compacted").equals("true");
+                });
+        assertThat(quorate(1, "recover", "--dir", survivor)).contains("is running");
+        stop();
+
+        ExampleProcess restored = found("new", 1, 5);
+        assertThat(quorate(0, "restore", backups, "--dir", directory.resolve("new/node-1")))
+                .contains("1 settings and 1 sequences");
+        assertHasBooksAndDefinitions(restored, token);
+        assertThat(restored.execute("show later")).isEqualTo("{}");
+        assertThat(restored.execute("invoice")).isEqualTo("2");
+        stop();
+
+        String plan =
+                quorate(
+                        0,
+                        "recover",
+                        "--dir",
+                        survivor,
+                        "--machines",
+                        Ledger.class.getName() + "#SERVICE",
+                        "--class-path",
+                        classesOfExamples());
+        assertThat(quorate(0, "recover", "--dir", survivor, "--apply", "--lost", "2,3"))
+                .startsWith(plan.substring(0, plan.indexOf("Nothing was changed")));
+        ExampleProcess.startAll(List.of(first));
+        assertHasBooksAndDefinitions(first, token);
+        assertThat(first.execute("show later")).isEqualTo("{bob=7}");
+        assertThat(Long.parseLong(first.execute("invoice"))).isGreaterThan(2);
+    }
+
+    private static void assertHasBooksAndDefinitions(ExampleProcess node, long token)
+            throws IOException {
+        for (int book = 0; book < BOOKS; book++) {
+            assertThat(node.execute("show book" + book)).isEqualTo("{ada=" + book + "}");
+        }
+        assertThat(node.execute("move book5 ada bob 2")).isEqualTo("{ada=3, bob=2}");
+        await().atMost(LIMIT)
+                .until(
+                        () -> node.execute("definitions"),
+                        "[create books, alter books] EUR"::equals);
+        assertThat(Long.parseLong(node.execute("token"))).isGreaterThan(token);
+    }
+
+    /// @return the first node, which has an admin interface
+    private ExampleProcess found(String name, int size, int groups) throws IOException {
+        Path home = directory.resolve(name);
+        int port = ExamplesIT.freePorts();
+        int adminPort;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            adminPort = free.getLocalPort();
+        }
+        List<Founders.Founder> founders = new ArrayList<>();
+        List<ExampleProcess> nodes = new ArrayList<>();
+        for (int n = 1; n <= size; n++) {
+            founders.add(
+                    new Founders.Founder(
+                            home.resolve("node-" + n),
+                            "127.0.0.1:" + (port + n - 1),
+                            "",
+                            n == 1 ? "127.0.0.1:" + adminPort : "",
+                            Map.of("journal.segment", "16MiB", "raft.keep-entries", "2")));
+            nodes.add(new ExampleProcess(OperatedLedger.class, home, n));
+        }
+        Founders.prepare(new Founders.Plan(founders, groups, size, home.resolve("ca")));
+        processes.addAll(nodes);
+        ExampleProcess.startAll(nodes);
+        assertThat(nodes.getFirst().executeOnce("admin " + adminPort)).startsWith("http://");
+        return nodes.getFirst();
+    }
+
+    private static Path classesOfExamples() throws URISyntaxException {
+        return Path.of(Ledger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    /// Runs the command, without the jar of the examples.
+    private static String quorate(int exitCode, Object... arguments) throws Exception {
+        String classPath =
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .filter(entry -> !entry.contains("/examples/"))
+                        .collect(Collectors.joining(File.pathSeparator));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                classPath,
+                                "dev.quorate.app.Main"));
+        Stream.of(arguments).map(Object::toString).forEach(command::add);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+}

@@ -1,0 +1,176 @@
+package dev.quorate.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.metadata.CatalogChange;
+import dev.quorate.metadata.CatalogEntry;
+import dev.quorate.metadata.CatalogHistory;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataOutcome;
+import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.RestoreStep;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MetadataRestoreTest {
+    private final Zero old = new Zero();
+    private final Zero fresh = new Zero();
+
+    private static final class Zero {
+        private MetadataState state = MetadataState.EMPTY;
+
+        Zero() {
+            while (view().version() < ClusterVersion.V4) {
+                assertThat(
+                                apply(
+                                        new MetadataEntry.ClusterVersionBump(
+                                                view().version(), view().version() + 1)))
+                        .isTrue();
+            }
+        }
+
+        MetadataView view() {
+            return state.view();
+        }
+
+        boolean apply(MetadataEntry entry) {
+            MetadataState.Step step =
+                    state.apply(
+                            state.index() + 1,
+                            1,
+                            MetadataCodec.decode(MetadataCodec.encode(entry)));
+            state = step.state();
+            return step.outcome() instanceof MetadataOutcome.Applied;
+        }
+
+        void issue(String sequence, long last) {
+            apply(
+                    new RegistryChange.Put(
+                            new RegistryKey(IssuedNumbers.SEQUENCE, sequence, ""),
+                            Bytes.utf8(Long.toString(last)),
+                            null,
+                            RegistryChange.ANY));
+        }
+
+        RestoreState begin() {
+            apply(new RestoreStep(new RestoreState("b", 0, RestoreState.Stage.CLOSING)));
+            RestoreState loading = new RestoreState("b", state.index(), RestoreState.Stage.LOADING);
+            apply(new RestoreStep(loading));
+            return loading;
+        }
+
+        /// Each entry comes from a new driver, and arrives twice.
+        void restore(SavedMetadata saved) {
+            RestoreState loading = begin();
+            for (MetadataEntry next;
+                    (next = new MetadataRestore(saved).next(view(), loading)) != null; ) {
+                assertThat(apply(next)).isTrue();
+                assertThat(apply(next)).isFalse();
+            }
+        }
+    }
+
+    private static MetadataEntry ddl(String text) {
+        return new MetadataEntry.CatalogDdl(Bytes.utf8(text));
+    }
+
+    private SavedMetadata saved() {
+        return BackupManifest.decode(
+                        new BackupManifest(
+                                        List.of(),
+                                        List.of(),
+                                        List.of(),
+                                        SavedMetadata.of(old.view()))
+                                .encode())
+                .metadata();
+    }
+
+    @Test
+    void appliersGetTheCheckpointAndEachChangeOnceWithoutTheGuards() {
+        MetadataEntry batch =
+                new MetadataEntry.Batch(
+                        List.of(
+                                ddl("b"),
+                                new MetadataEntry.CatalogDdlAudited(
+                                        Bytes.utf8("c"),
+                                        new CatalogChange.Author("1", "ada", "alter"))));
+        old.apply(ddl("a"));
+        old.apply(new CatalogEntry.Checkpoint(old.state.index(), Bytes.utf8("A")));
+        old.apply(batch);
+        old.apply(ddl("d"));
+
+        fresh.restore(saved());
+
+        CatalogHistory history = fresh.view().catalog();
+        assertThat(history.checkpoint().toUtf8()).isEqualTo("A");
+        assertThat(history.begins())
+                .isGreaterThan(RestoreState.in(fresh.view().settings()).number() + 1);
+        assertThat(history.entriesAfter(0).stream().map(one -> MetadataCodec.decode(one.data())))
+                .containsExactly(batch, ddl("d"));
+    }
+
+    @Test
+    void aBeginningOfTheCatalogIsCompletedAndAnotherCatalogDoesNotFit() {
+        old.apply(ddl("system tables"));
+        old.apply(ddl("orders"));
+        fresh.apply(ddl("system tables"));
+        Zero other = new Zero();
+        other.apply(ddl("people"));
+
+        fresh.restore(saved());
+
+        assertThat(SavedMetadata.of(fresh.view()).catalog()).isEqualTo(saved().catalog());
+        assertThat(new MetadataRestore(saved()).fits(other.view())).isFalse();
+    }
+
+    @Test
+    void noNumberGoesBackAndSettingsOfTheClusterStayBehind() {
+        for (int i = 0; i < 100; i++) {
+            old.issue("s" + i, 500);
+        }
+        old.apply(new MetadataEntry.SurrogateAlloc(0, 70));
+        List.of("colour", ClusterSettings.CONSTRAINTS, ClusterSettings.ADMIN_USER + "ada")
+                .forEach(name -> old.apply(new MetadataEntry.SetClusterSetting(name, "x")));
+        fresh.issue("s1", 900);
+
+        fresh.restore(saved());
+
+        assertThat(
+                        Stream.of("s1", "s99", "new")
+                                .map(name -> IssuedNumbers.last(fresh.view(), name)))
+                .containsExactly(900L, 500L, 0L);
+        assertThat(fresh.view().surrogateHighWater()).isEqualTo(70);
+        assertThat(IssuedNumbers.lastToken(fresh.view())).isGreaterThanOrEqualTo(old.state.index());
+        assertThat(fresh.view().settings())
+                .containsKey("colour")
+                .doesNotContainKeys(
+                        ClusterSettings.CONSTRAINTS, ClusterSettings.ADMIN_USER + "ada");
+    }
+
+    @Test
+    void theRestoreOfALaterMomentSkipsNumbersOfAllSequences() {
+        fresh.restore(saved().skippingNumbers());
+
+        assertThat(IssuedNumbers.last(fresh.view(), "begun later")).isEqualTo(IssuedNumbers.GAP);
+    }
+
+    @Test
+    void anEntryThatArrivesAfterTheCancellationIsRejected() {
+        old.apply(ddl("a"));
+        RestoreState loading = fresh.begin();
+        MetadataEntry late = new MetadataRestore(saved()).next(fresh.view(), loading);
+        fresh.apply(new RestoreStep(loading.at(RestoreState.Stage.CANCELLING)));
+
+        assertThat(fresh.apply(late)).isFalse();
+    }
+}

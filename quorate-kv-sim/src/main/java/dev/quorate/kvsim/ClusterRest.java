@@ -1,0 +1,91 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.core.GroupStatus;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.VShardMoves;
+import dev.quorate.raft.RaftEffect;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Member;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Finds out whether a cluster is at rest, and gives access to its replicas then.
+final class ClusterRest {
+    static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private final SimProgram program;
+    private final SimCluster cluster;
+
+    ClusterRest(SimProgram program) {
+        this.program = program;
+        cluster = program.cluster;
+    }
+
+    /// Waits until no client, move or replica is busy.
+    void await() {
+        cluster.await("the cluster to come to rest", LIMIT, this::unfinished);
+    }
+
+    MetadataView view() {
+        return Objects.requireNonNull(cluster.view());
+    }
+
+    String unfinished() {
+        MetadataView view = view();
+        if (program.inFlight() > 0 || !view.founded()) {
+            return "clients wait";
+        }
+        if (!view.vshardMoves().equals(VShardMoves.EMPTY)) {
+            return view.vshardMoves() + " among " + view.routing().groups();
+        }
+        for (GroupInfo group : view.routing().groups()) {
+            List<GroupStatus> replicas =
+                    program.nodes().stream()
+                            .flatMap(node -> cluster.status(node, group.id()).stream())
+                            .toList();
+            GroupStatus leader =
+                    replicas.stream()
+                            .filter(one -> one.role() == RaftEffect.RoleName.LEADER)
+                            .max(Comparator.comparingLong(GroupStatus::term))
+                            .orElse(null);
+            if (leader == null || hosts(group.id()).isEmpty()) {
+                return group.id() + " has no leader";
+            }
+            for (NodeId node : hosts(group.id())) {
+                GroupStatus replica = cluster.status(node, group.id()).orElse(null);
+                if (replica == null
+                        || replica.term() != leader.term()
+                        || replica.appliedIndex() != leader.last().index()) {
+                    return group.id() + " lags on " + node;
+                }
+            }
+        }
+        return "";
+    }
+
+    private List<NodeId> hosts(GroupId group) {
+        return Objects.requireNonNull(view().routing().group(group)).voters().stream()
+                .map(Member::node)
+                .filter(program.nodes()::contains)
+                .toList();
+    }
+
+    List<StoredMachine> machines(GroupId group) {
+        return hosts(group).stream()
+                .flatMap(node -> Stream.ofNullable(cluster.machines(node).get(group)))
+                .toList();
+    }
+
+    /// The replicas of the group that owns a vShard.
+    List<StoredMachine> owners(VShardId vshard) {
+        return machines(Objects.requireNonNull(view().routing().groupOf(vshard)));
+    }
+}

@@ -1,0 +1,114 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.core.NodeEffect;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimApplication;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A program on a simulated cluster, the store or a service: its processes, on which operators run
+/// the production steps.
+abstract class SimProgram implements SimApplication {
+    final SimCluster cluster;
+    final Prng random;
+    final LateSteps lateSteps;
+
+    /// How often each kind of operation has succeeded.
+    final Map<String, Integer> counts = new TreeMap<>();
+
+    private final TreeMap<NodeId, StoreProcess> processes = new TreeMap<>();
+
+    /// Repeated actions end when this changes.
+    private int phase;
+
+    SimProgram(SimCluster cluster) {
+        this.cluster = cluster;
+        random = cluster.random();
+        lateSteps = new LateSteps(cluster);
+    }
+
+    /// Number of calls of all clients that have no reply yet.
+    abstract int inFlight();
+
+    /// Lets clients continue after a timer, a reply or a crash.
+    abstract void receive();
+
+    void count(String what) {
+        counts.merge(what, 1, Integer::sum);
+    }
+
+    /// Runs an action at random intervals, until [#stop].
+    void repeat(Duration pauseMax, Runnable action) {
+        int begun = phase;
+        cluster.after(
+                1 + random.nextLong(pauseMax.toNanos()),
+                () -> {
+                    if (phase == begun) {
+                        action.run();
+                        repeat(pauseMax, action);
+                    }
+                });
+    }
+
+    /// Ends all repeated actions.
+    void stop() {
+        phase++;
+    }
+
+    /// The running nodes.
+    List<NodeId> nodes() {
+        return List.copyOf(processes.keySet());
+    }
+
+    /// A process that has loaded the routing table; null if there is none.
+    @Nullable StoreProcess anyProcess() {
+        List<StoreProcess> ready =
+                processes.values().stream()
+                        .filter(one -> !one.node.view().groupOfVShard().isEmpty())
+                        .toList();
+        return ready.isEmpty() ? null : random.pick(ready);
+    }
+
+    /// Ends the threads of blocking operations.
+    void close() {
+        processes.values().forEach(StoreProcess::crash);
+    }
+
+    @Override
+    public void started(NodeId node, MetadataView view) {
+        processes.put(node, new StoreProcess(cluster, node, this::receive));
+        effect(node, new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
+    }
+
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        StoreProcess process = processes.get(node);
+        if (process != null) {
+            process.node.accept(effect);
+            if (effect instanceof NodeEffect.Reply) {
+                process.after(0, () -> {});
+            } else if (effect instanceof NodeEffect.Apply apply) {
+                lateSteps.applying(apply.entries());
+            }
+        }
+    }
+
+    @Override
+    public boolean delays(NodeId from, NodeId to, PeerMessage message) {
+        return lateSteps.delays(from, to, message);
+    }
+
+    @Override
+    public void crashed(NodeId node) {
+        Objects.requireNonNull(processes.remove(node)).crash();
+        receive();
+    }
+}

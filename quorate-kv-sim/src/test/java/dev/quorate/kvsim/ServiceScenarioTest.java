@@ -1,0 +1,55 @@
+package dev.quorate.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Report;
+import dev.quorate.sim.SimCluster;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// System properties: `service.seeds` (seeds of each scenario) and `sim.base` (the first one).
+class ServiceScenarioTest {
+    @Test
+    void seedsFindNoViolationAndReachEveryKindOfOperation() {
+        Map<String, Integer> counts = new TreeMap<>();
+        long first = Long.getLong("sim.base", 1);
+        for (ServiceScenario scenario : ServiceScenario.values()) {
+            for (long seed = first; seed < first + Long.getLong("service.seeds", 25); seed++) {
+                new Counting(scenario, counts).run(seed);
+            }
+        }
+        System.getLogger("service seeds").log(System.Logger.Level.INFO, counts.toString());
+        assertThat(counts)
+                .containsKeys(
+                        "backups",
+                        "restores",
+                        "restores of undivided states",
+                        "recoveries",
+                        "decisions without classes");
+    }
+
+    private record Counting(ServiceScenario scenario, Map<String, Integer> counts)
+            implements ApplicationScenario {
+        @Override
+        public String label() {
+            return scenario.label();
+        }
+
+        @Override
+        public void play(SimCluster cluster) {
+            scenario.playCounting(cluster)
+                    .forEach((what, count) -> counts.merge(what, count, Integer::sum));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSeedGivesTheSameRunEachTime(ServiceScenario scenario) {
+        Report first = scenario.run(6);
+        assertThat(scenario.run(6)).isEqualTo(first);
+    }
+}

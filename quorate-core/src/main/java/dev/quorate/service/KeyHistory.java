@@ -253,8 +253,10 @@ public final class KeyHistory {
         } else {
             known.earlier().getLast().append(received.earlier().getLast());
         }
-        shrink(EpochChanges::dropContents);
-        shrink(EpochChanges::dropAll);
+        if (received.bytes() > 0) {
+            shrink(EpochChanges::dropContents);
+            shrink(EpochChanges::dropAll);
+        }
         return isFirst ? vshard : null;
     }
 

@@ -25,6 +25,10 @@ final class ServiceCopy {
     private static final int CHANGES = 3;
     private static final int WHOLE = 4;
 
+    /// Keys in a piece of a move's first pass. Commands wait for one piece of each running move,
+    /// and a small key costs far more time than its bytes suggest.
+    private static final int PIECE_KEYS_MAX = 64;
+
     private final HostedService service;
     private final VShardId vshard;
     private final LinkedHashSet<String> waiting;
@@ -37,6 +41,7 @@ final class ServiceCopy {
     private long written;
     private int sentVersion = ServiceRequest.UNVERSIONED;
     private boolean isLegacy;
+    private boolean isMove;
     private KeyHistory.@Nullable Export changes;
 
     ServiceCopy(HostedService service, VShardId vshard) {
@@ -47,6 +52,7 @@ final class ServiceCopy {
     }
 
     void belongsTo(Move move) {
+        isMove = true;
         isLegacy = move.clusterVersion() < ClusterVersion.V4;
         changes = isLegacy ? null : service.exportChanges(vshard, move);
     }
@@ -90,6 +96,11 @@ final class ServiceCopy {
             head(out, "", VERSION).i32(sentVersion);
         }
         Collection<String> existing = service.keyIndex().existing(vshard);
+        // a large vShard needs no more than 256 round trips for this limit
+        long until =
+                isMove && written < initialKeys
+                        ? written + Math.max(PIECE_KEYS_MAX, initialKeys / 256)
+                        : Long.MAX_VALUE;
         do {
             String key = waiting.removeFirst();
             if (existing.contains(key)) {
@@ -99,7 +110,7 @@ final class ServiceCopy {
                 head(out, key, ABSENT);
                 written++;
             }
-        } while (!waiting.isEmpty() && out.length() < bytesMax);
+        } while (!waiting.isEmpty() && out.length() < bytesMax && written < until);
     }
 
     private void writeIfChanged(String key, BytesWriter out) {

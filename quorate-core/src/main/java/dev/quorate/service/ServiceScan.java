@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// The states of a group's services as replicas compare them: by key if the keys can move,
 /// otherwise as a whole. They are encoded at once, as for a save, and digested later.
 final class ServiceScan implements StateScan {
+    /// A state with more keys is encoded as a whole, which is many times faster.
+    private static final int KEYS_MAX = 50_000;
+
     private record Encoded(@Nullable VShardId vshard, Bytes name, Codec<?> codec, Bytes state) {}
 
     private final ArrayDeque<Encoded> states = new ArrayDeque<>();
@@ -21,7 +24,7 @@ final class ServiceScan implements StateScan {
         for (HostedService service : services) {
             TypedState<?, ?, ?, ?> state = service.state();
             Codec<?> codec = state.codecs().state();
-            if (state.isMovable()) {
+            if (state.isMovable() && state.keys().size() <= KEYS_MAX) {
                 for (String key : List.copyOf(state.keys())) {
                     Bytes name = new BytesWriter().text(state.name()).text(key).finish();
                     states.add(new Encoded(ServiceShards.of(key), name, codec, state.save(key)));

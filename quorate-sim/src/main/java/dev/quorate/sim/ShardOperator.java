@@ -96,7 +96,7 @@ final class ShardOperator {
             operator.propose(
                     through,
                     new MetadataEntry.SetPlacement(view.routing().nextGroup(), replicas(view)));
-        } else if (random.chance(0.02)) {
+        } else if (random.chance(mergeChance(source))) {
             operator.propose(through, new GroupMerge.Begin(source, target));
         } else if (row == null) {
             long budgetMicros = random.pick(List.of(1_000L, 50_000L, 500_000L));
@@ -104,6 +104,15 @@ final class ShardOperator {
         } else if (random.chance(0.1)) {
             operator.propose(through, new VShardMove.Cancel(vshard, row.epoch()));
         }
+    }
+
+    /// A group of the founding has hundreds of vShards, whose moves would fill an application's
+    /// test.
+    private double mergeChance(GroupId group) {
+        if (used.isEmpty()) {
+            return 0.02;
+        }
+        return group.value() > world.config.groups() ? 0.3 : 0;
     }
 
     private List<Member> replicas(MetadataView view) {

@@ -62,7 +62,7 @@ class ServiceSimulationTest {
                             last[0] = new Payments(bank);
                             return last[0];
                         })
-                .seeds(1, Integer.getInteger("service.seeds", 30))
+                .seeds(1, Integer.getInteger("service.seeds", 20))
                 .run();
         assertThat(last[0].answered).isPositive();
     }

@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,39 @@ class StateFilesTest {
             // then nothing remains that a later replica could take for its own
             assertThat(files.saved(G1)).isNull();
             assertThat(disk.list()).isEmpty();
+        }
+    }
+
+    @Test
+    void aStateThatDoesNotLoadIsNotSavedAndIsReportedUntilOneDoes() {
+        try (FileDisk disk = FileDisk.ofReplaceable(directory)) {
+            StateFiles files = StateFiles.open(disk, List.of(G1, G2), Runnable::run);
+            List<GroupId> logged = new ArrayList<>();
+            files.onFailure((group, _) -> logged.add(group));
+            Checkpoint unloadable =
+                    new Checkpoint() {
+                        @Override
+                        public void verify() {
+                            throw new IllegalStateException("does not load");
+                        }
+
+                        @Override
+                        public void writeTo(dev.quorate.api.StateMachine.SnapshotWriter out) {
+                            out.write(new byte[1], 0, 1);
+                        }
+
+                        @Override
+                        public void close() {}
+                    };
+
+            files.begin(G1, new LogPosition(1, 1), 1, unloadable);
+            files.begin(G2, new LogPosition(1, 1), 1, state("good"));
+
+            assertThat(files.saved(G1)).isNull();
+            assertThat(files.trouble()).contains("g1", "does not load");
+            assertThat(logged).containsExactly(G1);
+            files.begin(G1, new LogPosition(1, 2), 2, state("good"));
+            assertThat(files.trouble()).isEmpty();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
@@ -53,8 +54,11 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public T decode(Bytes encoded) {
         byte[] source = encoded.toByteArray();
+        // parsers of one factory share a table of names, and each copies it to add the key of a map
+        JsonFactory shared = reader.getFactory();
+        JsonFactory own = shared.copy().setCodec(shared.getCodec());
         try {
-            return reader.withAttribute(OrderReader.SOURCE, source).readValue(source);
+            return reader.with(own).withAttribute(OrderReader.SOURCE, source).readValue(source);
         } catch (IOException failure) {
             throw new IllegalArgumentException(
                     "cannot be read as JSON: " + cause(failure), failure);

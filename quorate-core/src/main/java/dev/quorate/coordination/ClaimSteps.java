@@ -92,7 +92,7 @@ final class ClaimSteps implements PendingCall.Steps {
                 if (claim.failure != null) {
                     call.fail(claim.failure);
                 } else {
-                    hasQueuedBefore = true;
+                    hasQueuedBefore = call.mayHaveEffect;
                     claim = claims.get();
                 }
             }

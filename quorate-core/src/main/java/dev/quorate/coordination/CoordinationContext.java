@@ -50,10 +50,15 @@ final class CoordinationContext {
     MetadataView view = MetadataView.EMPTY;
     long wakeNanos = Long.MAX_VALUE;
 
+    /// Proposals about leases that are in progress.
+    int leaseProposals;
+
     private final Consumer<CoordinationEffect> effects;
     private final Map<Long, Consumer<Outcome>> attempts = new TreeMap<>();
     private final Map<RegistryKey, List<RegistryValue>> queues = new TreeMap<>();
     private long lastAttempt;
+    private long lastApplied;
+    private long lastAppliedNanos;
 
     CoordinationContext(
             NodeBoot self, RandomGenerator random, Consumer<CoordinationEffect> effects) {
@@ -91,12 +96,23 @@ final class CoordinationContext {
         wakeAt(nanos);
     }
 
-    void send(Bytes entry, long limitNanos, Consumer<Outcome> receiver) {
+    /// Returns the number of the attempt.
+    long send(Bytes entry, long limitNanos, Consumer<Outcome> receiver) {
         attempts.put(++lastAttempt, receiver);
         emit(new CoordinationEffect.Propose(lastAttempt, entry, Duration.ofNanos(limitNanos)));
+        return lastAttempt;
+    }
+
+    /// Whether group 0 is working through earlier attempts, so that this one is probably not lost.
+    boolean isQueued(long attempt) {
+        return lastApplied > 0 && lastApplied < attempt && !isDue(lastAppliedNanos + SECOND_NANOS);
     }
 
     void replied(long attempt, Outcome outcome) {
+        if (outcome instanceof Outcome.Applied && attempt > lastApplied) {
+            lastApplied = attempt;
+            lastAppliedNanos = nanos;
+        }
         Consumer<Outcome> receiver = attempts.remove(attempt);
         if (receiver != null) {
             receiver.accept(outcome);

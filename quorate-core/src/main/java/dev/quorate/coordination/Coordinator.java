@@ -3,6 +3,7 @@ package dev.quorate.coordination;
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.DescriptorId;
+import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
@@ -42,6 +43,8 @@ public final class Coordinator {
     private final Map<String, SequenceAllocator.Block> blocks = new TreeMap<>();
     private final Map<CoordinationCall.Scope, String> closed =
             new EnumMap<>(CoordinationCall.Scope.class);
+    private DescriptorTable checkedDrains = DescriptorTable.EMPTY;
+    private Validity checked = Validity.NONE;
     private boolean isStopped;
 
     /// Creates a coordinator that holds nothing.
@@ -239,10 +242,28 @@ public final class Coordinator {
         context.wakeNanos = Long.MAX_VALUE;
         if (!isStopped) {
             session.advance();
-            descriptors.values().removeIf(HeldDescriptor::advance);
+            advanceLeases();
             allocators.values().removeIf(SequenceAllocator::advance);
             calls.values().removeIf(running -> running.steps.advance());
         }
+    }
+
+    /// A node may hold thousands of descriptors. All are checked only when a drain changes, and
+    /// once a second: drains expire without an entry, and the wall clock may jump.
+    private void advanceLeases() {
+        if (descriptors.isEmpty()) {
+            return;
+        }
+        boolean checksAll =
+                !checked.holds(context) || !context.view.descriptors().hasSameDrains(checkedDrains);
+        if (checksAll) {
+            checkedDrains = context.view.descriptors();
+            checked =
+                    new Validity(context.nanos, context.wallMicros)
+                            .plus(CoordinationContext.SECOND_NANOS);
+            context.wakeAt(checked.nanos());
+        }
+        descriptors.values().removeIf(descriptor -> descriptor.advance(checksAll));
     }
 
     /// Time until [#advance] is due; [Long#MAX_VALUE] if nothing is held or in progress.

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class DescriptorGrant {
     static final long LASTS_NANOS = 30 * SECOND_NANOS;
 
+    /// Of all descriptors together. With more, renewals would time out in the queue of group 0.
+    private static final int PROPOSALS_MAX = 256;
+
     /// A proposal that has ended.
     ///
     /// @param number see [#proposals]
@@ -45,6 +48,8 @@ final class DescriptorGrant {
     private long doubtVersion;
     private long doubtUntilMicros;
     private long retryNanos;
+    private long seenIndex;
+    private @Nullable DescriptorLease seen;
 
     DescriptorGrant(CoordinationContext context, DescriptorId descriptor) {
         this.context = context;
@@ -53,8 +58,16 @@ final class DescriptorGrant {
 
     /// The record in this node's view; null if this start of the node has none.
     @Nullable DescriptorLease recorded() {
-        DescriptorLease lease = context.view.descriptors().lease(descriptor, context.self.node());
-        return lease != null && lease.incarnation() == context.self.incarnation() ? lease : null;
+        if (seenIndex != context.view.index()) {
+            seenIndex = context.view.index();
+            DescriptorLease lease =
+                    context.view.descriptors().lease(descriptor, context.self.node());
+            seen =
+                    lease != null && lease.incarnation() == context.self.incarnation()
+                            ? lease
+                            : null;
+        }
+        return seen;
     }
 
     /// The lowest version that the record will cover, whichever copies are still applied.
@@ -75,8 +88,21 @@ final class DescriptorGrant {
         return context.view.stampMicros() < doubtUntilMicros;
     }
 
+    boolean isProposing() {
+        return proposal != null;
+    }
+
+    /// Whether other descriptors leave no room for a proposal.
+    boolean isCrowdedOut() {
+        return context.leaseProposals >= PROPOSALS_MAX;
+    }
+
     /// Whether the next proposal may begin.
     boolean isFree() {
+        if (isCrowdedOut()) {
+            context.wakeAt(context.nanos + BACKOFF_NANOS);
+            return false;
+        }
         return proposal == null
                 && release == null
                 && context.isRegistered()
@@ -123,14 +149,13 @@ final class DescriptorGrant {
         if (context.logMicros - doubtUntilMicros > SECOND_NANOS / 1_000) {
             refresh();
             retryNanos = context.nanos + BACKOFF_NANOS;
-        } else {
-            context.wakeAt(context.nanos + SECOND_NANOS);
         }
     }
 
     private void propose(MetadataEntry entry) {
         proposal = new RetriedProposal(context, entry);
         proposals++;
+        context.leaseProposals++;
     }
 
     /// Continues the proposal; returns it if it has ended now.
@@ -145,6 +170,7 @@ final class DescriptorGrant {
         DescriptorLease lease = requested;
         proposal = null;
         requested = null;
+        context.leaseProposals--;
         if (!ended.isVisible()) {
             retryNanos = context.nanos + BACKOFF_NANOS;
             context.wakeAt(retryNanos);

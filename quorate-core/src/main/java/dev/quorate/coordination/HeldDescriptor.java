@@ -51,6 +51,7 @@ final class HeldDescriptor {
     private final Map<Long, Use> uses = new TreeMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private boolean wasReused;
+    private long dueNanos;
 
     /// @param holdings index of the leases on all descriptors, in which this object keeps its own
     HeldDescriptor(
@@ -68,6 +69,7 @@ final class HeldDescriptor {
             waiters.add(new Waiter(call, version, grant.proposals));
         } else if (!wasReused) {
             wasReused = true;
+            dueNanos = 0;
             context.wakeAt(grant.expiry.nanos() - RENEW_BEFORE_NANOS);
         }
     }
@@ -119,6 +121,7 @@ final class HeldDescriptor {
             holdings.remove(holding);
             context.emit(new CoordinationEffect.Lost(holding));
             if (use.isDraining) {
+                dueNanos = 0;
                 context.wake();
             }
         }
@@ -131,8 +134,22 @@ final class HeldDescriptor {
 
     /// Does what is due.
     ///
+    /// @param checksView whether to look at the view even without a reason of its own
     /// @return whether this object is not needed any more
-    boolean advance() {
+    boolean advance(boolean checksView) {
+        boolean hasWork = !grant.isCrowdedOut() && (!waiters.isEmpty() || context.isDue(dueNanos));
+        if (!checksView && !grant.isProposing() && !hasWork) {
+            return false;
+        }
+        long othersNanos = context.wakeNanos;
+        context.wakeNanos = Long.MAX_VALUE;
+        boolean isDone = step();
+        dueNanos = context.wakeNanos;
+        context.wakeAt(othersNanos);
+        return isDone;
+    }
+
+    private boolean step() {
         List.copyOf(uses.keySet()).forEach(this::expire);
         DescriptorGrant.Ended ended = grant.advance();
         uses.forEach(this::update);
@@ -206,8 +223,7 @@ final class HeldDescriptor {
             grant.release();
         } else if (waiters.stream().anyMatch(waiter -> !isAllowed(waiter.version))) {
             grant.refresh(); // the reason may be outdated
-        } else if (blocksDrain) {
-            context.wakeAt(context.nanos + SECOND_NANOS); // a drain can expire without an entry
+
         } else if (wanted.isEmpty() && grant.isInDoubt()) {
             grant.outwaitDoubt();
         } else {

@@ -73,6 +73,11 @@ final class RegistryClaim {
         return key.kind().equals(Leftovers.BARRIER) ? context.once(entry, untilNanos) : entry;
     }
 
+    /// Whether the claim depends on the present session.
+    boolean isProposed() {
+        return put != null;
+    }
+
     /// Whether the value exists, has existed or may still be created.
     boolean mayExist() {
         return put != null && put.mayBeApplied();

@@ -104,7 +104,7 @@ final class RegistrySession {
     private void expire() {
         if (!validity.equals(Validity.NONE) && !validity.holds(context)) {
             validity = Validity.NONE;
-            claims.values().stream().filter(RegistryClaim::mayExist).toList().forEach(this::end);
+            claims.values().stream().filter(RegistryClaim::isProposed).toList().forEach(this::end);
         }
     }
 

@@ -31,6 +31,7 @@ final class RetriedProposal {
     private long nextNanos;
     private long resendNanos;
     private int open;
+    private long attempt;
     private @Nullable Success success;
     private Outcome.@Nullable Rejected rejection;
     private boolean isRefused;
@@ -61,7 +62,8 @@ final class RetriedProposal {
         if (success == null
                 && !isRefused
                 && context.nanos < attemptsUntilNanos
-                && context.isDue(nextNanos)) {
+                && context.isDue(nextNanos)
+                && (open == 0 || !context.isQueued(attempt))) {
             send();
         }
         return false;
@@ -75,10 +77,11 @@ final class RetriedProposal {
         context.wakeAt(nextNanos);
         Validity sent = new Validity(context.nanos, context.wallMicros);
         long logMicros = context.logMicros;
-        context.send(
-                entry,
-                Math.min(attemptsUntilNanos - context.nanos, ATTEMPT_NANOS_MAX),
-                outcome -> replied(outcome, sent, logMicros));
+        attempt =
+                context.send(
+                        entry,
+                        Math.min(attemptsUntilNanos - context.nanos, ATTEMPT_NANOS_MAX),
+                        outcome -> replied(outcome, sent, logMicros));
     }
 
     private void replied(Outcome outcome, Validity sent, long logMicros) {

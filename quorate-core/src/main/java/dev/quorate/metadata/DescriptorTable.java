@@ -131,6 +131,11 @@ public final class DescriptorTable {
         return upTo;
     }
 
+    /// Whether both tables differ at most in their leases.
+    public boolean hasSameDrains(DescriptorTable other) {
+        return drains.equals(other.drains) && attempts.equals(other.attempts);
+    }
+
     int attemptCount() {
         return attempts.size();
     }

@@ -115,10 +115,27 @@ final class SortedTable<K extends Comparable<K>, V> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return this == other
-                || (other instanceof SortedTable<?, ?> that
-                        && size() == that.size()
-                        && values().equals(that.values()));
+        return this == other || (other instanceof SortedTable<?, ?> that && same(root, that.root));
+    }
+
+    /// Skips shared subtrees, so that a copy with one replaced value is compared in O(log n).
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean same(@Nullable Node<?, ?> one, @Nullable Node<?, ?> other) {
+        if (one == other || one == null || other == null || one.size != other.size) {
+            return one == other;
+        }
+        if (size(one.left) == size(other.left)) {
+            return one.value.equals(other.value)
+                    && same(one.left, other.left)
+                    && same(one.right, other.right);
+        }
+        return valuesOf(one).equals(valuesOf(other));
+    }
+
+    private static List<Object> valuesOf(Node<?, ?> tree) {
+        List<Object> all = new ArrayList<>(tree.size);
+        visit(tree, node -> all.add(node.value));
+        return all;
     }
 
     @Override

@@ -86,4 +86,17 @@ class CommitStepsTest {
         assertThat(applied.result).isInstanceOf(Done.class);
         assertThat(refused.result).isInstanceOf(Refused.class);
     }
+
+    @Test
+    void aQueueThatMovesGetsNoCopies() {
+        nodes.one.link = Link.SLOW;
+        for (int i = 0; i < 10; i++) {
+            nodes.one.start(new Commit(DDL), 20);
+        }
+        for (int i = 0; i < 10; i++) {
+            nodes.run(0.5);
+            nodes.one.deliverFirst();
+        }
+        assertThat(nodes.one.kept).isEmpty();
+    }
 }

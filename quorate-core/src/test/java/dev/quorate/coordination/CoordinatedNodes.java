@@ -121,7 +121,7 @@ final class CoordinatedNodes {
 
         private final Coordinator coordinator;
         private final List<CoordinationEffect.Propose> outbox = new ArrayList<>();
-        private final List<CoordinationEffect.Propose> kept = new ArrayList<>();
+        final List<CoordinationEffect.Propose> kept = new ArrayList<>();
         private final List<Started> calls = new ArrayList<>();
 
         private Client(int id) {
@@ -198,6 +198,10 @@ final class CoordinatedNodes {
 
         private void commit(CoordinationEffect.Propose propose) {
             coordinator.replied(propose.attempt(), apply(MetadataCodec.decode(propose.entry())));
+        }
+
+        void deliverFirst() {
+            commit(kept.removeFirst());
         }
 
         void deliver() {

@@ -16,6 +16,8 @@ import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -193,5 +195,22 @@ class HeldDescriptorTest {
         nodes.one.done(new Close(Scope.LEASES));
         assertThat(lease.isLost).isTrue();
         assertThat(nodes.two.start(DRAIN, 0).await()).isInstanceOf(Done.class);
+    }
+
+    @Test
+    void manyLeasesDoNotFloodGroupZero() {
+        nodes.one.link = Link.SLOW;
+        List<Started> leases =
+                IntStream.range(0, 600)
+                        .mapToObj(i ->
+                                nodes.one.start(
+                                        new Hold(new DescriptorId(0, "table", "t" + i), 1), 9))
+                        .toList();
+        nodes.run(0.5);
+        assertThat(nodes.one.kept).hasSizeLessThan(300);
+        nodes.one.link = Link.UP;
+        nodes.one.deliver();
+        nodes.run(25);
+        assertThat(leases).allMatch(Started::isHeld);
     }
 }

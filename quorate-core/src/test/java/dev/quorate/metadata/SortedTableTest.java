@@ -52,4 +52,18 @@ class SortedTableTest {
         assertThat(table.size()).isEqualTo(50_000);
         assertThat(table.withoutAll(value -> value > 9).values()).containsExactly(1, 3, 5, 7, 9);
     }
+
+    @Test
+    void equalityDependsOnValuesAndNotOnShape() {
+        SortedTable<Integer, Integer> rising = SortedTable.empty();
+        SortedTable<Integer, Integer> falling = SortedTable.empty();
+        for (int i = 0; i < 20; i++) {
+            rising = rising.with(i, i);
+            falling = falling.with(19 - i, 19 - i);
+        }
+        for (int i = 0; i < 20; i++) {
+            assertThat(rising.with(i, i)).isEqualTo(rising).isEqualTo(falling);
+            assertThat(rising.with(i, -1)).isNotEqualTo(rising).isNotEqualTo(falling);
+        }
+    }
 }

@@ -16,6 +16,7 @@ import dev.quorate.node.CompactedException;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -37,7 +38,11 @@ public final class Catalog {
 
     /// Used by [dev.quorate.node.Quorate].
     public Catalog(GroupZero zero, NodeBoot self, Appliers appliers) {
-        metadata = new MetadataClient(zero, self);
+        this(new MetadataClient(zero, self), appliers);
+    }
+
+    private Catalog(MetadataClient metadata, Appliers appliers) {
+        this.metadata = metadata;
         this.appliers = appliers;
     }
 
@@ -47,6 +52,11 @@ public final class Catalog {
     @Deprecated
     public Catalog(GroupZero zero, NodeBoot self, Observed.Changes changes) {
         this(zero, self, new Appliers(zero, System::nanoTime, /* polls= */ true));
+    }
+
+    /// The same catalog, with another limit than 25 seconds for each call.
+    public Catalog within(Duration limit) {
+        return new Catalog(metadata.within(limit), appliers);
     }
 
     /// Applies a change, exactly once.

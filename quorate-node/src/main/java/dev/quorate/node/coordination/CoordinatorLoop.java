@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// exists only while there is work. Thread-safe.
 public final class CoordinatorLoop {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLoop.class);
+    private static final long YIELD_NANOS = 100_000;
     private static final long IDLE_NANOS = 5_000_000_000L;
 
     /// Longest wait during work: timers do not notice a jump of the wall clock.
@@ -49,6 +51,7 @@ public final class CoordinatorLoop {
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     private final Queue<HoldingEvent> losses = new ConcurrentLinkedQueue<>();
     private volatile boolean isBusy;
+    private volatile boolean wantsLock;
     private volatile String stopped = "";
 
     // guards the fields below
@@ -110,6 +113,9 @@ public final class CoordinatorLoop {
     /// Steps the coordinator in the caller's thread, and wakes the loop if that has moved its
     /// timer.
     <T> T step(Function<Coordinator, T> action) {
+        while (wantsLock) {
+            LockSupport.parkNanos(YIELD_NANOS); // busy callers must not keep the loop from renewing
+        }
         lock.lock();
         try {
             observe();
@@ -176,10 +182,8 @@ public final class CoordinatorLoop {
     }
 
     /// @return the time until the next turn; negative if the thread ends
-    private long turn(boolean wasSignalled) throws InterruptedException {
-        while (!lock.tryLock(10, TimeUnit.MILLISECONDS)) {
-            // retrying overtakes queued virtual threads, which may be waiting for a CPU
-        }
+    private long turn(boolean wasSignalled) {
+        lockBeforeCallers();
         List<CoordinationEffect.Propose> due;
         long nanos;
         try {
@@ -204,6 +208,15 @@ public final class CoordinatorLoop {
         deliverLosses(); // the proposals may let successors begin
         due.forEach(this::send);
         return nanos;
+    }
+
+    /// Does not queue for the lock: virtual threads in that queue may be waiting for a CPU.
+    private void lockBeforeCallers() {
+        wantsLock = true;
+        while (!lock.tryLock()) {
+            LockSupport.parkNanos(YIELD_NANOS);
+        }
+        wantsLock = false;
     }
 
     private void deliverLosses() {

@@ -1,0 +1,5 @@
+/// The short examples of `docs/embedding.md`.
+@NullMarked
+package dev.quorate.examples.manual;
+
+import org.jspecify.annotations.NullMarked;

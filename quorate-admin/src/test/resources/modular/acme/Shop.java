@@ -12,6 +12,7 @@ import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
 import dev.quorate.service.Services;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -70,7 +71,10 @@ public final class Shop implements ServiceState<Shop.Order, Void, Integer, List<
         try (Quorate first = Quorate.start(QuorateConfig.load(one), Services.of(SERVICE));
                 Quorate second = Quorate.start(QuorateConfig.load(two), Services.of(SERVICE));
                 NodeAdmin admin =
-                        NodeAdmin.start(first, one, new InetSocketAddress("127.0.0.1", 0));
+                        NodeAdmin.start(
+                                first,
+                                one,
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 NodeMetrics metrics = new NodeMetrics(first, one);
                 HttpClient http = HttpClient.newHttpClient()) {
             first.awaitReady(Duration.ofMinutes(1));

@@ -7,6 +7,7 @@ import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterLock;
 import dev.quorate.service.Services;
 import dev.quorate.types.Bytes;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +50,8 @@ public final class OperatedLedger {
                                             node,
                                             directory,
                                             new InetSocketAddress(
-                                                    "127.0.0.1", Integer.parseInt(words.get(1))))
+                                                    InetAddress.getLoopbackAddress(),
+                                                    Integer.parseInt(words.get(1))))
                                     .url();
                     case "define" -> {
                         byte[] first = Bytes.utf8("create books").toByteArray();

@@ -8,6 +8,7 @@ import dev.quorate.service.Services;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +29,10 @@ class NodeMetricsTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (Quorate node = Quorate.startSingle(directory, Services.of());
                 NodeAdmin admin =
-                        NodeAdmin.start(node, directory, new InetSocketAddress("127.0.0.1", 0));
+                        NodeAdmin.start(
+                                node,
+                                directory,
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 NodeMetrics metrics = new NodeMetrics(node, directory);
                 HttpClient http = HttpClient.newHttpClient()) {
             metrics.bindTo(registry);

@@ -173,6 +173,8 @@ final class ServiceBackups {
     }
 
     private void empty() {
+        // the network may still hold writes with an unknown outcome
+        cluster.simulation().run(Duration.ofSeconds(3));
         while (CommandMix.VSHARDS.stream()
                 .anyMatch(vshard ->
                         !NumberLists.read(rest.owners(vshard).getFirst(), vshard).isEmpty())) {

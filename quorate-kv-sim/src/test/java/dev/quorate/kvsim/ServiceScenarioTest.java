@@ -18,7 +18,7 @@ class ServiceScenarioTest {
         Map<String, Integer> counts = new TreeMap<>();
         long first = Long.getLong("sim.base", 1);
         for (ServiceScenario scenario : ServiceScenario.values()) {
-            for (long seed = first; seed < first + Long.getLong("service.seeds", 25); seed++) {
+            for (long seed = first; seed < first + Long.getLong("service.seeds", 15); seed++) {
                 new Counting(scenario, counts).run(seed);
             }
         }

@@ -20,7 +20,7 @@ final class DurationRecorder {
 
     private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
 
-    /// @return removes the listener
+    /// Adds a listener, and returns what removes it.
     Runnable listen(LongConsumer listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
@@ -34,14 +34,18 @@ final class DurationRecorder {
         counts.setRelease(bucket, counts.getPlain(bucket) + 1);
         sumNanos.setRelease(sumNanos.getPlain() + nanos);
         for (LongConsumer listener : listeners) {
-            try {
-                listener.accept(nanos);
-            } catch (RuntimeException failure) {
-                // an application's metrics must not end the reactor or the journal
-                listeners.remove(listener);
-                LoggerFactory.getLogger(DurationRecorder.class)
-                        .warn("Removed a listener for durations: it has failed", failure);
-            }
+            pass(nanos, listener);
+        }
+    }
+
+    private void pass(long nanos, LongConsumer listener) {
+        try {
+            listener.accept(nanos);
+        } catch (RuntimeException failure) {
+            // an application's metrics must not end the reactor or the journal
+            listeners.remove(listener);
+            LoggerFactory.getLogger(DurationRecorder.class)
+                    .warn("Removed a listener for durations: it has failed", failure);
         }
     }
 

@@ -24,9 +24,9 @@ public record SessionKey(
     public static final int BYTES = 4 + 8 + 8 + 8 + 8;
 
     /// The key of a write that any client may repeat with this id.
-    public static SessionKey of(RequestId id, VShardId vshard) {
+    public static SessionKey of(RequestId id, VShardId shard) {
         return new SessionKey(
-                vshard.value(), id.high(), id.low(), /* sequence= */ 0, id.expiresAtMicros());
+                shard.value(), id.high(), id.low(), /* sequence= */ 0, id.expiresAtMicros());
     }
 
     /// Whether the key is that of a [RequestId]; sessions count their writes from 1.

@@ -188,7 +188,7 @@ public final class Session {
             sent.add(next);
             var _ =
                     next.whenComplete((result, failure) -> {
-                        sent.remove(next);
+                        sent.removeIf(CompletableFuture::isDone);
                         if (result == null) {
                             outcome.complete(new Unknown("the node failed: " + failure));
                         } else {

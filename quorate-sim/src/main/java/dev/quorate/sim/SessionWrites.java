@@ -45,7 +45,7 @@ final class SessionWrites {
         open.forEach(call -> action.accept(call.request));
     }
 
-    /// @return whether the reply is to one of these writes
+    /// Takes a reply, and returns whether it is to one of these writes
     boolean reply(long requestId, Outcome outcome) {
         Call call = attempts.remove(requestId);
         if (call != null) {

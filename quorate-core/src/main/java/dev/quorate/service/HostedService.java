@@ -76,7 +76,7 @@ final class HostedService {
         return state.state().wakeAtMicros();
     }
 
-    /// @return the keys that have changed; null if any may have
+    /// Wakes the state, and returns the keys that have changed; null if any may have
     @Nullable List<String> wake(long index, long stampMicros) {
         Collection<String> due = state.state().keysDue(stampMicros);
         List<String> keys = due == null ? null : List.copyOf(due);
@@ -115,8 +115,8 @@ final class HostedService {
     WatchReply events(WatchQuery query, long applied) {
         @Nullable String key = query.key();
         return key == null
-                ? history.nextOfGroup(query.request(), applied)
-                : history.next(Bytes.utf8(key), query.request(), applied);
+                ? history.nextOfGroup(query.request(), applied, query.wantsEveryWake())
+                : history.next(Bytes.utf8(key), query.request(), applied, query.wantsEveryWake());
     }
 
     // ---- saved states ---------------------------------------------------------------------------

@@ -78,6 +78,11 @@ public final class KeyHistory {
     /// @param applied the last index that the state machine has applied
     /// @throws NotYet if there are none, and the request waits
     public WatchReply next(Bytes key, WatchRequest request, long applied) {
+        return next(key, request, applied, /* withNotice= */ false);
+    }
+
+    /// @param withNotice whether to report that of [#addForAnyKey]
+    WatchReply next(Bytes key, WatchRequest request, long applied, boolean withNotice) {
         long fingerprint = DroppedChanges.fingerprint(key);
         VShardId vshard = new VShardId(DroppedChanges.vshardOf(fingerprint));
         ShardArrival arrival = arrivals.get(vshard);
@@ -85,7 +90,9 @@ public final class KeyHistory {
             boolean hasMoved =
                     request.epoch() != request.ownerEpoch()
                             || request.index() < departures.getOrDefault(vshard, 0L);
-            return hasMoved ? compacted(request.ownerEpoch(), applied) : own(key, request, applied);
+            return hasMoved
+                    ? compacted(request.ownerEpoch(), applied)
+                    : own(key, request, applied, withNotice);
         }
         int first = arrival.locate(request.epoch(), request.index());
         if (first < 0) {
@@ -98,7 +105,11 @@ public final class KeyHistory {
                 return compacted(arrival.epoch(), applied);
             }
             ChangeReport.Changes found =
-                    report(earlier.kept(after, key), earlier.ofAnyKey(), after, after);
+                    report(
+                            earlier.kept(after, key),
+                            withNotice ? earlier.ofAnyKey() : null,
+                            after,
+                            after);
             if (!found.changes().isEmpty()) {
                 return new WatchReply(earlier.epoch(), found);
             }
@@ -109,11 +120,12 @@ public final class KeyHistory {
         return own(
                 key,
                 new WatchRequest(epoch, Math.max(index, arrival.firstIndex()), epoch, waits),
-                applied);
+                applied,
+                withNotice);
     }
 
     /// Like [#next], for a position in this group's log.
-    private WatchReply own(Bytes key, WatchRequest request, long applied) {
+    private WatchReply own(Bytes key, WatchRequest request, long applied, boolean withNotice) {
         long after = request.index();
         long complete = watched.watch(key, recent.begins());
         if (after < complete) {
@@ -124,18 +136,20 @@ public final class KeyHistory {
         }
         List<Change> found = new ArrayList<>(watched.kept(after, key));
         found.addAll(recent.kept(after, key));
-        return reply(found, request, applied);
+        return reply(found, request, applied, withNotice);
     }
 
     /// Like [#next], for all keys and a position in this group's log.
-    WatchReply nextOfGroup(WatchRequest request, long applied) {
+    WatchReply nextOfGroup(WatchRequest request, long applied, boolean withNotice) {
         return request.index() < recent.begins()
                 ? compacted(request.epoch(), recent.begins())
-                : reply(recent.kept(request.index()), request, applied);
+                : reply(recent.kept(request.index()), request, applied, withNotice);
     }
 
-    private WatchReply reply(List<Change> found, WatchRequest request, long applied) {
-        ChangeReport.Changes report = report(found, ofAnyKey, request.index(), applied);
+    private WatchReply reply(
+            List<Change> found, WatchRequest request, long applied, boolean withNotice) {
+        ChangeReport.Changes report =
+                report(found, withNotice ? ofAnyKey : null, request.index(), applied);
         // an old position is renewed, because other replicas could not continue from it for long
         if (report.changes().isEmpty() && request.waits() && request.index() >= recent.begins()) {
             throw new NotYet();

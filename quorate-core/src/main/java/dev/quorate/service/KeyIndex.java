@@ -100,6 +100,11 @@ final class KeyIndex {
         return new TreeSet<>(listed.get(vshard.value()));
     }
 
+    /// Whether [#existing] is cheap.
+    boolean isLive() {
+        return live != null;
+    }
+
     /// A set that has, of the keys of this vShard, those that exist now.
     Collection<String> existing(VShardId vshard) {
         return live == null ? keys(vshard) : all.get();

@@ -10,9 +10,11 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of one service in a vShard that is being copied. Sends each key once, and again when it
@@ -35,6 +37,9 @@ final class ServiceCopy {
 
     /// Hash of the state that was sent, for keys that had no command since.
     private final Map<String, Long> sent = new LinkedHashMap<>();
+
+    /// Waiting keys that a command or timeout may have removed.
+    private final Set<String> doubtful = new HashSet<>();
 
     private final int initialKeys;
     private boolean isAnyChanged;
@@ -59,7 +64,8 @@ final class ServiceCopy {
 
     /// A key of the vShard has changed.
     void changed(String key) {
-        waiting.add(key);
+        waiting.addLast(key);
+        doubtful.add(key);
         sent.remove(key);
     }
 
@@ -81,6 +87,7 @@ final class ServiceCopy {
         if (waiting.isEmpty() && isAnyChanged) {
             isAnyChanged = false;
             waiting.addAll(sent.keySet());
+            doubtful.addAll(sent.keySet());
             waiting.addAll(service.keyIndex().keys(vshard));
             writeWaiting(out, bytesMax);
         }
@@ -95,7 +102,8 @@ final class ServiceCopy {
             sentVersion = service.version();
             head(out, "", VERSION).i32(sentVersion);
         }
-        Collection<String> existing = service.keyIndex().existing(vshard);
+        KeyIndex index = service.keyIndex();
+        Collection<String> existing = null;
         // a large vShard needs no more than 256 round trips for this limit
         long until =
                 isMove && written < initialKeys
@@ -103,7 +111,11 @@ final class ServiceCopy {
                         : Long.MAX_VALUE;
         do {
             String key = waiting.removeFirst();
-            if (existing.contains(key)) {
+            boolean mayBeGone = doubtful.remove(key) || isAnyChanged;
+            if (existing == null && (mayBeGone || index.isLive())) {
+                existing = index.existing(vshard);
+            }
+            if (existing == null || existing.contains(key)) {
                 writeIfChanged(key, out);
             } else {
                 sent.remove(key);

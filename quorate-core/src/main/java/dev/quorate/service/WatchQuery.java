@@ -8,12 +8,17 @@ import org.jspecify.annotations.Nullable;
 /// Asks a service for its [ServiceEvent]s; answered by a [WatchReply]. Needs cluster version 4.
 ///
 /// @param key null for all keys of the group
-public record WatchQuery(String service, @Nullable String key, WatchRequest request) {
+/// @param wantsEveryWake whether to report a [ServiceEvent.Woken] without a key, which ends the
+///   wait of every such query
+public record WatchQuery(
+        String service, @Nullable String key, WatchRequest request, boolean wantsEveryWake) {
     private static final int FORMAT = 4;
 
     /// Encodes the query.
     public Bytes encode() {
-        BytesWriter out = request.write(new BytesWriter().u8(FORMAT).text(service));
+        BytesWriter out =
+                request.write(new BytesWriter().u8(FORMAT).text(service))
+                        .u8(wantsEveryWake ? 1 : 0);
         return (key == null ? out : out.text(key)).finish();
     }
 
@@ -27,8 +32,9 @@ public record WatchQuery(String service, @Nullable String key, WatchRequest requ
         in.u8();
         String service = in.text();
         WatchRequest request = WatchRequest.read(in);
+        boolean wantsEveryWake = in.below(2) == 1;
         String key = in.hasMore() ? in.text() : null;
         in.end();
-        return new WatchQuery(service, key, request);
+        return new WatchQuery(service, key, request, wantsEveryWake);
     }
 }

@@ -47,7 +47,11 @@ class HostedServiceTest {
             TestGroup group, String key, long after, long ownerEpoch) {
         Bytes reply =
                 group.query(
-                        new WatchQuery("s", key, new WatchRequest(1, after, ownerEpoch, false))
+                        new WatchQuery(
+                                        "s",
+                                        key,
+                                        new WatchRequest(1, after, ownerEpoch, false),
+                                        true)
                                 .encode());
         return ((ChangeReport.Changes) WatchReply.decode(reply).report())
                 .changes().stream().map(change -> ServiceEvent.of(FIRST, change)).toList();

@@ -69,7 +69,9 @@ class WatchCursorTest {
                 new LogPosition(1, owner.index),
                 owner.index,
                 Outcome.Served.BOUNDED,
-                owner.query(new WatchQuery("s", KEY, ask.request()).encode()));
+                owner.query(
+                        new WatchQuery("s", KEY, ask.request(), /* wantsEveryWake= */ true)
+                                .encode()));
     }
 
     /// Displaces all kept changes by those of other keys in the same vShard.

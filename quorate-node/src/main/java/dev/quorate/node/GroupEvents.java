@@ -23,7 +23,9 @@ record GroupEvents(Quorate node, GroupId group, String service) implements Watch
 
     @Override
     public CompletableFuture<Outcome> follow(WatchRequest request, Watch.Replica replica) {
-        return ask(new WatchQuery(service, null, request).encode(), replica);
+        return ask(
+                new WatchQuery(service, null, request, /* wantsEveryWake= */ true).encode(),
+                replica);
     }
 
     private CompletableFuture<Outcome> ask(Bytes query, Watch.Replica replica) {

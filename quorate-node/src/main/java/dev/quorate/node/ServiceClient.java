@@ -204,7 +204,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// @param after what the caller knows: the position of a [Reading] or of an earlier [Watch]
     /// @param consumer called for one change at a time
     public Watch watch(String key, Watch.Position after, Consumer<ServiceChange<C, A>> consumer) {
-        return watchEvents(key, after, commandsTo(consumer));
+        return follow(key, after, /* wantsEveryWake= */ false, commandsTo(consumer));
     }
 
     /// Like [#watch(String, Watch.Position, Consumer)], with an index that the caller has read
@@ -226,12 +226,22 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// @param consumer called for one event at a time
     public Watch watchEvents(
             String key, Watch.Position after, Consumer<ServiceEvent<C, A>> consumer) {
+        return follow(key, after, /* wantsEveryWake= */ true, consumer);
+    }
+
+    private Watch follow(
+            String key,
+            Watch.Position after,
+            boolean wantsEveryWake,
+            Consumer<ServiceEvent<C, A>> consumer) {
         Watch.Source source =
                 Watch.following(
                         node,
                         vshard(key),
                         index -> new ChangesQuery(service.name(), key, index).encode(),
-                        request -> new WatchQuery(service.name(), key, request).encode());
+                        request ->
+                                new WatchQuery(service.name(), key, request, wantsEveryWake)
+                                        .encode());
         return Watch.start(
                 source, after, change -> consumer.accept(ServiceEvent.of(service, change)));
     }

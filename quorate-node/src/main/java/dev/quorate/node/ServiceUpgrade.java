@@ -70,7 +70,7 @@ final class ServiceUpgrade {
             List<@Nullable MetadataEntry> entries = new ArrayList<>();
             hosted.forEach((service, version) ->
                     entries.add(versions.announcement(self, service, version)));
-            for (String service : wanted.keySet()) {
+            for (String service : List.copyOf(wanted.keySet())) {
                 entries.add(
                         versions.activation(
                                 service, Objects.requireNonNull(wanted.remove(service))));

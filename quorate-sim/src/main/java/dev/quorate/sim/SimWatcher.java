@@ -143,7 +143,9 @@ final class SimWatcher {
 
         @Override
         public Bytes body() {
-            return new WatchQuery(key.service(), key.key(), ask.request()).encode();
+            return new WatchQuery(
+                            key.service(), key.key(), ask.request(), /* wantsEveryWake= */ true)
+                    .encode();
         }
 
         @Override

@@ -148,6 +148,7 @@ class HeldDescriptorTest {
         nodes.one.done(OLD).release();
         nodes.one.link = Link.DELAYING;
         nodes.run(21);
+        nodes.one.link = Link.LEADERLESS;
         Started lease = nodes.one.start(OLD, 60);
         nodes.run(9);
         nodes.one.link = Link.UP;

@@ -148,7 +148,7 @@ final class CoordinationClient {
 
     private void take() {
         String sequence = random.chance(0.8) ? "s" : null;
-        long count = 1 + random.nextInt(3);
+        long count = 1L + random.nextInt(3);
         call(
                 sequence != null && count == 1
                         ? new CoordinationCall.Next(sequence)

@@ -60,8 +60,8 @@ final class Attack {
                         arguments[4].equals(STOP_AT_FIRST),
                         new HashSet<>(Files.readAllLines(Path.of(arguments[5]))));
         if (first.startsWith(STORE)) {
-            attack.simulateStore(
-                    StoreScenario.named(first.substring(STORE.length())),
+            attack.simulateOne(
+                    first.substring(STORE.length()),
                     firstSeed,
                     attack.stopAtFirst ? rounds * STORE_SEEDS : rounds);
         } else {
@@ -140,18 +140,19 @@ final class Attack {
         }
     }
 
-    private void simulateStore(StoreScenario scenario, long firstSeed, int seeds)
-            throws IOException {
+    private void simulateOne(String label, long firstSeed, int seeds) throws IOException {
+        Scenario ofRaft = Scenario.named(label).orElse(null);
+        LongConsumer run = ofRaft == null ? StoreScenario.named(label)::run : ofRaft::run;
         for (String line :
                 Files.readAllLines(
                         Path.of("../quorate-kv-sim/src/test/resources/regressions.txt"))) {
             String[] words = line.split(" +", 3);
-            if (words[0].equals(scenario.label())) {
-                play(scenario.label(), scenario::run, Long.decode(words[1]));
+            if (words[0].equals(label)) {
+                play(label, run, Long.decode(words[1]));
             }
         }
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            play(scenario.label(), scenario::run, seed);
+            play(label, run, seed);
         }
     }
 

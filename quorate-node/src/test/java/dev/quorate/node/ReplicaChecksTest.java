@@ -66,12 +66,19 @@ class ReplicaChecksTest {
 
             Trio.patiently().until(() -> !checks.mismatches().isEmpty());
             GroupId group = checks.mismatches().firstKey();
-            assertThat(trio.node(1).status().groups())
-                    .anyMatch(one ->
-                            one.trouble()
-                                    .contains(
-                                            "results of vShard "
-                                                    + KeySlot.vshardOf(new byte[] {'a'}).value()));
+            // the status is up to a second old
+            Trio.patiently()
+                    .untilAsserted(() ->
+                            assertThat(trio.node(1).status().groups())
+                                    .anyMatch(one ->
+                                            one.trouble()
+                                                    .contains(
+                                                            "results of vShard "
+                                                                    + KeySlot.vshardOf(
+                                                                                    new byte[] {
+                                                                                        'a'
+                                                                                    })
+                                                                            .value())));
 
             assertThatThrownBy(() -> checks.repair(List.of(group), new NodeId(9)))
                     .hasMessageContaining("n9 has no voting replica");

@@ -340,7 +340,7 @@ final class Invariants {
                             || cause.contains(SimLanes.DAMAGED) -> {}
             case Trace.ApplyStopped(GroupId _, String cause)
                     when cause.contains("does not support the next command")
-                            && world.clusterVersion >= UpgradeOperator.NEW_BUILD -> {}
+                            && world.clusterVersion >= World.NEW_BUILD -> {}
             case Trace.ApplyStopped(GroupId _, String cause)
                     when world.hasLostData(node)
                             && cause.startsWith("the state machine has lost data") -> {}

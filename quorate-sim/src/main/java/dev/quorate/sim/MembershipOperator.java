@@ -114,8 +114,7 @@ final class MembershipOperator {
 
     private MetadataEntry joining(NodeId node) {
         return new TopologyChange.Join(
-                SimTicket.record(node)
-                        .withWire(new WireRange(UpgradeOperator.OLD_BUILD, world.firstBuild)));
+                SimTicket.record(node).withWire(new WireRange(World.OLD_BUILD, world.firstBuild)));
     }
 
     /// Whether every request is completed and no placement step is left. Runs after every event, so

@@ -15,6 +15,9 @@ import java.util.TreeSet;
 /// Checks that checkpoints govern the moves of replicas: no target votes before a checkpoint allows
 /// it, and an abort with compensations restores the placement.
 final class MigrationCheck {
+    /// The reason of the aborts that the simulated operator proposes.
+    static final String CANCELLED = "cancelled by the operator";
+
     private final World world;
 
     /// New replicas that no checkpoint has allowed to vote.
@@ -69,7 +72,7 @@ final class MigrationCheck {
         if (end.completed() && !group.voters().contains(target)) {
             throw world.unsafe("a move is complete before its target votes: " + row);
         }
-        if (end.reason().equals(Operator.CANCELLED)
+        if (end.reason().equals(CANCELLED)
                 && !group.members().equals(row.origin().priorMembers())) {
             throw world.unsafe("a cancelled move leaves " + group + ": " + row);
         }

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Simulated operator who moves replicas between nodes and leaders between replicas at random,
 /// while clients work. Also sends the requests of other simulated operators.
 final class Operator {
-    /// The reason of the aborts that the operator proposes.
-    static final String CANCELLED = "cancelled by the operator";
 
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
@@ -61,7 +59,9 @@ final class Operator {
                     List<MigrationStateTable.Row> moves =
                             view == null ? List.of() : view.migrations().rows();
                     if (!moves.isEmpty()) {
-                        propose(through, ReplicaMoves.abort(random.pick(moves), CANCELLED));
+                        propose(
+                                through,
+                                ReplicaMoves.abort(random.pick(moves), MigrationCheck.CANCELLED));
                     }
                     cancelMoves(moves.isEmpty() ? count : count - 1);
                 });

@@ -17,7 +17,7 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     private RegisterState state;
     private RegisterState durable;
     private final List<Command> unflushed = new ArrayList<>();
-    private int build = UpgradeOperator.OLD_BUILD;
+    private int build = World.OLD_BUILD;
 
     /// Creates an empty machine.
     public RegisterMachine() {

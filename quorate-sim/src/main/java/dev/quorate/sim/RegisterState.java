@@ -56,11 +56,9 @@ final class RegisterState {
     /// The lowest cluster version that allows the command in a log, as far as the build knows.
     static int versionOf(Bytes command, int build) {
         if (command.isEmpty() || command.at(0) != NEWER_WRITE) {
-            return UpgradeOperator.OLD_BUILD;
+            return World.OLD_BUILD;
         }
-        return build < UpgradeOperator.NEW_BUILD
-                ? StateMachineFactory.UNKNOWN_VERSION
-                : UpgradeOperator.NEW_BUILD;
+        return build < World.NEW_BUILD ? StateMachineFactory.UNKNOWN_VERSION : World.NEW_BUILD;
     }
 
     /// The command that writes `value` to a register if it holds `expected`. Its result is the

@@ -122,7 +122,7 @@ final class RequestClient implements SimNode.Clients {
 
     /// Sends an operation with a limited number of attempts.
     void send(Request request) {
-        if (request.session() != null && world.firstBuild == UpgradeOperator.NEW_BUILD) {
+        if (request.session() != null && world.firstBuild == World.NEW_BUILD) {
             sessions.send(request);
         } else {
             begin(request, true);
@@ -195,7 +195,7 @@ final class RequestClient implements SimNode.Clients {
             return new NodeInput.Read(id, group, request.body(), level, deadlineNanos, readReach);
         }
         SessionKey session = request.session();
-        boolean isNewer = node.storage.build >= UpgradeOperator.NEW_BUILD && random.nextBoolean();
+        boolean isNewer = node.storage.build >= World.NEW_BUILD && random.nextBoolean();
         Bytes command = isNewer ? world.machines.inNewerForm(request.body()) : request.body();
         return session == null
                 ? new NodeInput.Write(id, group, command, deadlineNanos, reach)

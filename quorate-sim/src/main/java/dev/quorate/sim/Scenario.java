@@ -218,7 +218,7 @@ public enum Scenario {
                             config,
                             draw.trace,
                             MachineKind.REGISTERS);
-            world.firstBuild = UpgradeOperator.NEW_BUILD;
+            world.firstBuild = World.NEW_BUILD;
             Simulation simulation = new Simulation(world, Workload::new);
             draw.played = simulation;
             return simulation.cancelMoves(draw.random.nextInt(8));
@@ -326,10 +326,10 @@ public enum Scenario {
         Shape shape = draw.shape(config, storm, 10);
         Simulation simulation = simulation(draw, shape.config()).startAll().startClients();
         for (int id = 1; id <= shape.config().nodes(); id++) {
-            simulation.install(new NodeId(id), UpgradeOperator.NEW_BUILD);
+            simulation.install(new NodeId(id), World.NEW_BUILD);
             simulation.storm(shape.faults(), Duration.ofMillis(random.nextInt(2000)));
             if (random.chance(0.3)) {
-                simulation.install(new NodeId(1 + random.nextInt(id)), UpgradeOperator.OLD_BUILD);
+                simulation.install(new NodeId(1 + random.nextInt(id)), World.OLD_BUILD);
                 simulation.storm(shape.faults(), Duration.ofMillis(random.nextInt(2000)));
             }
         }
@@ -378,11 +378,11 @@ public enum Scenario {
     /// Installs the newer build on all nodes, and waits until the cluster uses it.
     static Simulation upgraded(Simulation simulation, int nodes) {
         for (int id = 1; id <= nodes; id++) {
-            simulation.install(new NodeId(id), UpgradeOperator.NEW_BUILD);
+            simulation.install(new NodeId(id), World.NEW_BUILD);
         }
         return simulation.runUntil(
                 "the upgrade",
-                () -> simulation.newestView().version() >= UpgradeOperator.NEW_BUILD,
+                () -> simulation.newestView().version() >= World.NEW_BUILD,
                 Duration.ofSeconds(60));
     }
 

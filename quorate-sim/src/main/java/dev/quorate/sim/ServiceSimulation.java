@@ -165,7 +165,7 @@ public final class ServiceSimulation {
                         random.chance(0.5) ? config.withFrequentSnapshots(4) : config,
                         new SimTrace(),
                         new ApplicationKind(services, audit));
-        world.firstBuild = UpgradeOperator.NEW_BUILD;
+        world.firstBuild = World.NEW_BUILD;
         Model clients = model.get();
         List<VShardId> used = new ArrayList<>();
         Simulation simulation =

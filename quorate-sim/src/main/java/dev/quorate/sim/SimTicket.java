@@ -26,7 +26,7 @@ record SimTicket(
     static SimTicket of(World world) {
         SimConfig config = world.config;
         Prng random = world.random;
-        WireRange versions = new WireRange(UpgradeOperator.OLD_BUILD, world.firstBuild);
+        WireRange versions = new WireRange(World.OLD_BUILD, world.firstBuild);
         ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
         List<NodeInfo> nodes =
                 LongStream.rangeClosed(1, config.nodes())

@@ -4,19 +4,12 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
 
 /// Simulated operator who installs other builds on nodes and reports their versions to group 0. The
 /// newest cluster version that a build supports names it.
 final class UpgradeOperator {
-    /// The build that founds the cluster.
-    static final int OLD_BUILD = 1;
-
-    /// Supports one command more than [#OLD_BUILD].
-    static final int NEW_BUILD = ClusterVersion.LATEST;
-
     private static final long REPORT_NANOS = 300_000_000L;
 
     private final World world;
@@ -46,7 +39,7 @@ final class UpgradeOperator {
         MetadataView view = operator.newestView();
         for (SimNode node : nodes) {
             NodeInfo known = view == null ? null : view.topology().node(node.id());
-            WireRange supported = new WireRange(OLD_BUILD, node.storage.build);
+            WireRange supported = new WireRange(World.OLD_BUILD, node.storage.build);
             if (node.isUp() && known != null && !known.wire().equals(supported)) {
                 operator.propose(
                         node,

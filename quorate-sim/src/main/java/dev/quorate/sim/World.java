@@ -4,6 +4,7 @@ import dev.quorate.core.PlacementConfig;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.Violation.LivenessViolation;
 import dev.quorate.sim.Violation.SafetyViolation;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// Shared state of one simulated run: time, random numbers, trace, current faults, and the creation
 /// of failure reports.
 final class World {
+    /// The build that founds the cluster.
+    static final int OLD_BUILD = 1;
+
+    /// Supports one command more than [#OLD_BUILD].
+    static final int NEW_BUILD = ClusterVersion.LATEST;
+
     final String scenario;
     final long seed;
     final SimConfig config;
@@ -24,7 +31,7 @@ final class World {
     Faults faults = Faults.NONE;
 
     /// The build with which all nodes begin.
-    int firstBuild = UpgradeOperator.OLD_BUILD;
+    int firstBuild = OLD_BUILD;
 
     /// The application that runs beside each node's core; null for the simulator's own clients.
     @Nullable SimApplication application;

@@ -43,7 +43,7 @@ class MigrationScenarioTest {
                 new TreeSet<>(
                         Set.of(
                                 "",
-                                Operator.CANCELLED,
+                                MigrationCheck.CANCELLED,
                                 "n4 does not answer, or its replica has lost data"));
         for (long seed = 1; seed <= 60 && !missing.isEmpty(); seed++) {
             Scenario.MIGRATIONS

@@ -69,13 +69,26 @@ public final class CommandDispatcher {
         this.configCommands = new ConfigCommands(options, clients, listener);
 
         this.serverInfo = new ServerInfo(clients, listener, System.nanoTime());
-        this.route = new ShardRoute(cluster, cluster.shards().withoutRetries(), options, role);
+        this.route =
+                new ShardRoute(
+                        cluster,
+                        cluster.shards().withoutRetries(),
+                        options.deadline(),
+                        options.reads(),
+                        options.readOnly(),
+                        role);
         this.pubSubCommands = new PubSubCommands(clients, route);
         this.keyspace = new KeyspaceCommands(this::scope, route, role);
         // its steps run one after the other, and cannot be retried together
         this.keyTransfer =
                 new KeyTransfer(
-                        new ShardRoute(cluster, cluster.shards(), options, role),
+                        new ShardRoute(
+                                cluster,
+                                cluster.shards(),
+                                options.deadline(),
+                                options.reads(),
+                                options.readOnly(),
+                                role),
                         options.valueBytesMax());
         this.topology = topologyOf(cluster.view(), Map.of());
     }
@@ -112,7 +125,13 @@ public final class CommandDispatcher {
         }
         GroupId group = groupOf(spec.keys(command.request()));
         if (isSlow) {
-            clients.slowLog().add(command, nanos, session, group);
+            clients.slowLog()
+                    .add(
+                            command,
+                            CommandTable.ALL.find(command.request().getFirst()),
+                            nanos,
+                            session,
+                            group);
         }
         if (isTraced && tracer != null) {
             tracer.answered(command.trace(session, group, failed));
@@ -223,7 +242,9 @@ public final class CommandDispatcher {
     /// Plans a command between `MULTI` and `EXEC`.
     private Plan inTransaction(CommandPlanner planner, Call call) throws RefusedException {
         return switch (call.spec().dispatch().inTransaction()) {
-            case QUEUED -> call.transaction().add(call, planner.plan(call));
+            case QUEUED ->
+                    call.transaction()
+                            .add(call.spec(), call.request(), planner.plan(call), memory());
             case REFUSED ->
                     throw RefusedException.because(
                             "ERR " + call.spec().name() + " is not allowed in a transaction");

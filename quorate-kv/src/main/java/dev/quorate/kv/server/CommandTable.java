@@ -24,7 +24,7 @@ final class CommandTable {
             add(new CommandDefinition<>(spec, call -> call.server().data().plan(call)));
         }
         KeyTransfer.COMMANDS.forEach(this::add);
-        Transaction.COMMANDS.forEach(this::add);
+        TransactionCommands.COMMANDS.forEach(this::add);
         ScriptingCommands.COMMANDS.forEach(this::add);
         PubSubCommands.COMMANDS.forEach(this::add);
         ServerCommands.COMMANDS.forEach(this::add);

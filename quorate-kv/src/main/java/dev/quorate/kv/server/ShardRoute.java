@@ -56,12 +56,18 @@ final class ShardRoute {
     /// Whether clients see this listener as a replica, to which they send only reads.
     private final boolean isReplica;
 
-    ShardRoute(Cluster cluster, Shards shards, KvServerOptions options, ListenerRole role) {
+    ShardRoute(
+            Cluster cluster,
+            Shards shards,
+            Duration deadline,
+            ReadLevel reads,
+            ReadLevel readOnly,
+            ListenerRole role) {
         this.cluster = cluster;
         this.shards = shards;
-        this.deadline = options.deadline();
-        this.reads = options.reads();
-        this.readOnly = options.readOnly();
+        this.deadline = deadline;
+        this.reads = reads;
+        this.readOnly = readOnly;
         this.isReplica = role == ListenerRole.REPLICA;
         this.redirects = role != ListenerRole.PLAIN;
     }

@@ -79,9 +79,15 @@ public final class SlowLog {
 
     /// Adds a command.
     ///
+    /// @param spec null if the command is unknown
     /// @param nanos how long it took
-    void add(PendingAnswer command, long nanos, ClientSession session, @Nullable GroupId group) {
-        List<Bytes> arguments = shorten(redact(command.request()));
+    void add(
+            PendingAnswer command,
+            @Nullable CommandSpec spec,
+            long nanos,
+            ClientSession session,
+            @Nullable GroupId group) {
+        List<Bytes> arguments = shorten(redact(spec, command.request()));
         Instant at = Instant.now().minusNanos(command.ageNanos());
         synchronized (this) {
             entries.addFirst(
@@ -140,8 +146,7 @@ public final class SlowLog {
     }
 
     /// Replaces passwords, and all values of settings, because some are passwords in Redis.
-    private static List<Bytes> redact(List<Bytes> request) {
-        CommandSpec spec = CommandTable.ALL.find(request.getFirst());
+    private static List<Bytes> redact(@Nullable CommandSpec spec, List<Bytes> request) {
         int shown = spec == null ? request.size() : spec.access().secretsFrom();
         List<Bytes> redacted = new ArrayList<>(request);
         for (int i = shown; i < redacted.size(); i++) {

@@ -1,10 +1,5 @@
 package dev.quorate.kv.server;
 
-import static dev.quorate.kv.request.CommandFlag.FAST;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
-
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -12,13 +7,8 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.InTransaction;
+import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.server.CommandPlanner.Call;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
@@ -34,50 +24,6 @@ import java.util.concurrent.CompletableFuture;
 /// be in one slot, because the transaction is one entry in the log of a group. Changed by the
 /// client's event loop only, which waits for the answer to `WATCH`.
 final class Transaction {
-    private static final CommandFamily<CommandPlanner> TRANSACTIONS =
-            new CommandFamily<>(CommandGroup.TRANSACTIONS);
-
-    /// The definitions of these commands.
-    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
-            List.of(
-                    TRANSACTIONS
-                            .command("discard", 1, NOSCRIPT, LOADING, STALE, FAST)
-                            .inTransaction(InTransaction.CONTROLS)
-                            .doc("2.0.0", "O(N)", "Forgets the commands since MULTI.")
-                            .runs(call -> call.transaction().discard(call.server().memory())),
-                    TRANSACTIONS
-                            .command("exec", 1, NOSCRIPT, LOADING, STALE, FAST)
-                            .inTransaction(InTransaction.CONTROLS)
-                            .alsoIn(AclCategory.SLOW)
-                            .notIn(AclCategory.FAST)
-                            .doc("1.2.0", "O(N)", "Executes the commands since MULTI as one.")
-                            .differs(
-                                    "All keys must be in one slot, also of clients without cluster"
-                                            + " support.")
-                            .runs(call -> call.transaction().execute(call)),
-                    TRANSACTIONS
-                            .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
-                            .inTransaction(InTransaction.CONTROLS)
-                            .doc("1.2.0", "O(N)", "Begins a transaction.")
-                            .differs("Up to 1 MiB of commands with keys.")
-                            .runs(call -> call.transaction().begin()),
-                    TRANSACTIONS
-                            .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
-                            .doc("2.2.0", "O(N)", "Forgets the watched keys.")
-                            .runs(call -> call.transaction().unwatch(call.server().memory())),
-                    TRANSACTIONS
-                            .command("watch", -2, NOSCRIPT, LOADING, STALE, FAST)
-                            .keys(1, -1)
-                            .inTransaction(InTransaction.CONTROLS)
-                            .doc(
-                                    "2.2.0",
-                                    "O(N)",
-                                    "Lets the next EXEC fail if one of these keys changes.")
-                            .differs(
-                                    "A key that has its earlier value and expiry again counts as"
-                                            + " unchanged.")
-                            .runs(call -> call.transaction().watch(call)));
-
     /// Largest total size of the arguments of a transaction.
     private static final long BYTES_MAX = 1 << 20;
 
@@ -97,7 +43,7 @@ final class Transaction {
     private boolean isOpen;
     private boolean isAborted;
 
-    private record Queued(Call call, Step step) {}
+    private record Queued(CommandSpec spec, List<Bytes> request, Step step) {}
 
     boolean isOpen() {
         return isOpen;
@@ -119,17 +65,19 @@ final class Transaction {
     }
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
-    Plan add(Call call, Plan command) throws RefusedException {
+    Plan add(CommandSpec spec, List<Bytes> request, Plan command, ClientMemory memory)
+            throws RefusedException {
         Plan.OnShard one = onShard(command);
-        boolean hasKeys = call.spec().hasKeys();
+        boolean hasKeys = spec.hasKeys();
         if (hasKeys && slot != NO_SLOT && slot != one.slot()) {
             throw crossSlot();
         }
-        bytes += reserve(call, bytes, BYTES_MAX, "the transaction");
+        bytes += reserve(request, memory, bytes, BYTES_MAX, "the transaction");
         if (!isAborted) {
             steps.add(
                     new Queued(
-                            call,
+                            spec,
+                            request,
                             switch (one) {
                                 case Plan.Write(_, KvWrite write) -> new Step.Change(write);
                                 case Plan.Read(_, KvQuery query) -> new Step.Ask(query);
@@ -146,10 +94,11 @@ final class Transaction {
     /// Counts a request towards the memory of all clients, until the transaction ends.
     ///
     /// @return its size
-    private static long reserve(Call call, long bytesBefore, long bytesMax, String what)
+    private static long reserve(
+            List<Bytes> request, ClientMemory memory, long bytesBefore, long bytesMax, String what)
             throws RefusedException {
-        long size = call.request().stream().mapToLong(Bytes::length).sum();
-        ClientMemory memory = call.server().memory();
+        long size = request.stream().mapToLong(Bytes::length).sum();
+
         if (bytesBefore + size > bytesMax) {
             throw RefusedException.because("ERR " + what + " exceeds " + bytesMax + " bytes");
         }
@@ -183,7 +132,8 @@ final class Transaction {
     }
 
     /// `EXEC`.
-    Plan execute(Call exec) throws RefusedException {
+    Plan execute(ClientSession session, Users users, Bytes permissions, ClientMemory memory)
+            throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
         }
@@ -193,7 +143,7 @@ final class Transaction {
         boolean crosses = watchedSlot != NO_SLOT && slot != NO_SLOT && watchedSlot != slot;
         List<Watched> seen = List.copyOf(watched.values());
         List<Queued> queued = List.copyOf(steps);
-        end(exec.server().memory());
+        end(memory);
         if (wasAborted) {
             throw RefusedException.because(
                     "EXECABORT Transaction discarded because of previous errors.");
@@ -201,21 +151,27 @@ final class Transaction {
         if (crosses) {
             throw crossSlot();
         }
-        return planAllowed(exec, target, seen, queued);
+        return planAllowed(session, users, permissions, target, seen, queued);
     }
 
     /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
     /// error, and the others are executed.
-    private static Plan planAllowed(Call exec, int target, List<Watched> seen, List<Queued> queued)
+    private static Plan planAllowed(
+            ClientSession session,
+            Users users,
+            Bytes permissions,
+            int target,
+            List<Watched> seen,
+            List<Queued> queued)
             throws RefusedException {
-        Bytes permissions = exec.server().permissions(exec.session());
+
         List<Step> allowed = new ArrayList<>();
         SortedMap<Integer, Reply> denied = new TreeMap<>();
         for (int i = 0; i < queued.size(); i++) {
-            Call call = queued.get(i).call();
+            Queued call = queued.get(i);
             try {
-                exec.server().clients().users().check(exec.session(), call.spec(), call.request());
-                allowed.add(current(queued.get(i).step(), target, permissions));
+                users.check(session, call.spec(), call.request());
+                allowed.add(current(call.step(), target, permissions));
             } catch (RefusedException refused) {
                 denied.put(i, noLongerAllowed(refused));
             }
@@ -279,10 +235,11 @@ final class Transaction {
     }
 
     /// `WATCH`.
-    Plan watch(Call call) throws RefusedException {
-        List<Bytes> keys = call.spec().keys(call.request());
+    Plan watch(CommandSpec spec, List<Bytes> request, ShardRoute route, ClientMemory memory)
+            throws RefusedException {
+        List<Bytes> keys = spec.keys(request);
         int slotOfKeys = DataRequests.slotOf(keys);
-        ShardRoute route = call.server().route();
+
         if (isOpen) {
             throw RefusedException.because("ERR WATCH inside MULTI is not allowed");
         }
@@ -294,7 +251,12 @@ final class Transaction {
             return new Plan.Answer(Reply.OK);
         }
         watchedBytes +=
-                reserve(call, watchedBytes, Limits.COMMAND_BYTES_MAX, "the list of watched keys");
+                reserve(
+                        request,
+                        memory,
+                        watchedBytes,
+                        Limits.COMMAND_BYTES_MAX,
+                        "the list of watched keys");
         watchedSlot = slotOfKeys;
         return new Plan.Exclusive(() -> fingerprint(slotOfKeys, keys, route), 64, true);
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param kind [#STRING] or that of a collection
 /// @param value a string; or, for a collection, its stamp and number of elements, which have their
-///   own rows; for a list also the position of the first one, and for a stream a [StreamHeader]
+///   own rows; for a list also the position of the first one, and for a stream its header
 /// @param expiryMicros log time at which the key expires; [#NEVER] for none
 record Cell(byte kind, Bytes value, long expiryMicros) {
     static final long NEVER = Long.MAX_VALUE;
@@ -30,6 +30,9 @@ record Cell(byte kind, Bytes value, long expiryMicros) {
     private static final int HEADER_BYTES = 9;
     private static final int COLLECTION_BYTES = 2 * Long.BYTES;
     private static final int LIST_BYTES = 3 * Long.BYTES;
+
+    /// The header of a stream: four numbers, and three entry ids of two numbers each.
+    static final int STREAM_BYTES = 10 * Long.BYTES;
 
     /// A string.
     Cell(Bytes value, long expiryMicros) {
@@ -158,7 +161,7 @@ record Cell(byte kind, Bytes value, long expiryMicros) {
                     case STRING -> true;
                     case HASH, SET, SORTED_SET -> valueBytes == COLLECTION_BYTES;
                     case LIST -> valueBytes == LIST_BYTES;
-                    case STREAM -> valueBytes == StreamHeader.BYTES;
+                    case STREAM -> valueBytes == STREAM_BYTES;
                     default -> false;
                 };
     }

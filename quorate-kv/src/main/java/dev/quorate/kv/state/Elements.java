@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// What commands on collections have in common: the check of types, the number of elements, and the
 /// limits of one command.
 final class Elements {
+    /// The reply to a command on a key of another type.
+    static final Reply WRONG_TYPE = wrongType().reply();
+
     /// Most elements that one command moves or stores, besides those in its arguments.
     static final int MOVED_MAX = 100_000;
 

@@ -30,7 +30,7 @@ final class HashPages {
     Reply page(KvQuery.HashPage page, byte kind, long logMicros) {
         Cell hash = keys.live(page.key(), logMicros);
         if (hash != null && hash.kind() != kind) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         List<Reply> found = new ArrayList<>();
         long next = hash == null ? 0 : visit(page, hash, found);

@@ -26,7 +26,7 @@ final class Hashes {
         keys.emits(KeyEvent.HSET);
         Cell old = keys.live(set.key(), now);
         if (old != null && !old.isHash()) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
         long added = 0;
@@ -47,7 +47,7 @@ final class Hashes {
         keys.emits(KeyEvent.HDEL);
         Cell hash = keys.live(key, now);
         if (hash == null || !hash.isHash()) {
-            return hash == null ? new Reply.Int(0) : Writes.WRONG_TYPE;
+            return hash == null ? new Reply.Int(0) : Elements.WRONG_TYPE;
         }
         long removed = 0;
         for (Bytes name : names) {
@@ -68,7 +68,7 @@ final class Hashes {
         keys.emits(KeyEvent.HINCRBY);
         Cell old = keys.live(increment.key(), now);
         if (old != null && !old.isHash()) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
         Bytes present = keys.field(increment.key(), hash, increment.name());
@@ -92,7 +92,7 @@ final class Hashes {
     Reply fields(KvQuery.Fields query, long logMicros) {
         Cell hash = keys.live(query.key(), logMicros);
         if (hash != null && !hash.isHash()) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         List<Reply> values = new ArrayList<>();
         long bytes = 0;
@@ -117,7 +117,7 @@ final class Hashes {
     Reply all(Bytes key, KvQuery.HashForm form, long logMicros) {
         Cell hash = keys.live(key, logMicros);
         if (hash != null && !hash.isHash()) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         if (form == KvQuery.HashForm.COUNT) {
             return new Reply.Int(hash == null ? 0 : hash.fields());

@@ -73,7 +73,7 @@ final class Queries {
             case Length(Bytes key) -> {
                 Cell cell = keys.live(key, logMicros);
                 if (Cell.isNoString(cell)) {
-                    yield Writes.WRONG_TYPE;
+                    yield Elements.WRONG_TYPE;
                 }
                 yield new Reply.Int(cell == null ? 0 : cell.value().length());
             }
@@ -130,7 +130,7 @@ final class Queries {
 
     private static Reply range(@Nullable Cell cell, long first, long last) {
         if (Cell.isNoString(cell)) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         Bytes value = cell == null ? Bytes.EMPTY : cell.value();
         long length = value.length();
@@ -163,7 +163,7 @@ final class Queries {
 
     private static Reply value(@Nullable Cell cell) {
         if (Cell.isNoString(cell)) {
-            return Writes.WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         return cell == null ? Reply.NIL : new Reply.Bulk(cell.value());
     }

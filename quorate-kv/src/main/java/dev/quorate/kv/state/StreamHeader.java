@@ -19,7 +19,6 @@ record StreamHeader(
         StreamId deleted,
         long added,
         long groups) {
-    static final int BYTES = 4 * Long.BYTES + 3 * StreamId.BYTES;
 
     /// Stands for an unknown number of read entries.
     static final long UNKNOWN = -1;
@@ -41,7 +40,7 @@ record StreamHeader(
     }
 
     Cell cell(long expiryMicros) {
-        ByteBuffer out = ByteBuffer.allocate(BYTES).putLong(stamp).putLong(entries);
+        ByteBuffer out = ByteBuffer.allocate(Cell.STREAM_BYTES).putLong(stamp).putLong(entries);
         first.writeTo(out);
         last.writeTo(out);
         deleted.writeTo(out);

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// @see <a href="https://redis.io/docs/latest/commands/">Redis commands</a>
 final class Writes {
     /// A command for another type.
-    static final Reply WRONG_TYPE =
-            new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     /// Size of the replies after which a batch ends.
     private static final int BATCH_REPLY_BYTES = 256 << 10;
@@ -108,7 +106,7 @@ final class Writes {
             case KvWrite.DeleteIf(Bytes key, boolean equal, Bytes expected) -> {
                 Cell old = keys.live(key, stampMicros);
                 if (Cell.isNoString(old)) {
-                    yield WRONG_TYPE;
+                    yield Elements.WRONG_TYPE;
                 }
                 boolean holds = old != null && old.value().equals(expected) == equal;
                 if (holds) {
@@ -161,7 +159,7 @@ final class Writes {
         emitsSet(set.expiry());
         Cell old = keys.live(set.key(), now);
         if (set.answer() == KvWrite.Answer.OLD && Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         boolean holds =
                 switch (set.condition()) {
@@ -183,7 +181,7 @@ final class Writes {
         emitsSet(set.expiry());
         Cell old = keys.live(set.key(), now);
         if (Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         boolean holds = (old != null && old.value().equals(set.expected())) == set.equal();
         if (holds) {
@@ -218,7 +216,7 @@ final class Writes {
         keys.emits(KeyEvent.INCRBY);
         Cell old = keys.live(key, now);
         if (Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         long value = 0;
         if (old != null) {
@@ -240,7 +238,7 @@ final class Writes {
         keys.emits(KeyEvent.APPEND);
         Cell old = keys.live(append.key(), now);
         if (Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         Bytes head = old == null ? Bytes.EMPTY : old.value();
         long length = (long) head.length() + append.suffix().length();
@@ -270,7 +268,7 @@ final class Writes {
     private Reply getAndDelete(Bytes key, long now) {
         Cell old = keys.live(key, now);
         if (Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         if (old != null) {
             keys.remove(key);
@@ -282,7 +280,7 @@ final class Writes {
         keys.emits(expiry instanceof Expiry.Never ? KeyEvent.PERSIST : KeyEvent.EXPIRE);
         Cell old = keys.live(key, now);
         if (Cell.isNoString(old)) {
-            return WRONG_TYPE;
+            return Elements.WRONG_TYPE;
         }
         if (old != null) {
             store(key, old.expiringAt(expiryMicros(expiry, old, now)), now);

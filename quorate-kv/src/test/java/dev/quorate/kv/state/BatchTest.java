@@ -40,7 +40,7 @@ class BatchTest {
                                         newHash(1),
                                         new KvWrite.Increment(Bytes.utf8("{k}1"), 1),
                                         newHash(2))))
-                .containsExactly(new Reply.Int(1), Writes.WRONG_TYPE, new Reply.Int(1));
+                .containsExactly(new Reply.Int(1), Elements.WRONG_TYPE, new Reply.Int(1));
     }
 
     @Test

@@ -14,6 +14,7 @@ module dev.quorate.core {
     exports dev.quorate.feed;
     exports dev.quorate.lane;
     exports dev.quorate.metadata;
+    exports dev.quorate.metadata.rules;
     exports dev.quorate.placement;
     exports dev.quorate.raft;
     exports dev.quorate.recovery;

@@ -24,7 +24,7 @@ public record CaCertificate(Bytes der, Bytes sha256) {
     }
 
     /// Whether the hash matches the certificate.
-    boolean isConsistent() {
+    public boolean isConsistent() {
         return sha256.equals(Sha256.of(der));
     }
 

@@ -85,19 +85,19 @@ public record CaTrust(
         return Collections.binarySearch(reissued, node) >= 0;
     }
 
-    boolean isRetired(Bytes sha256) {
+    public boolean isRetired(Bytes sha256) {
         return retired.stream().anyMatch(gone -> gone.sha256().equals(sha256));
     }
 
-    CaTrust established(CaCertificate certificate) {
+    public CaTrust established(CaCertificate certificate) {
         return new CaTrust(certificate, staged, returning, reissued, retired);
     }
 
-    CaTrust advancing(CaCertificate certificate) {
+    public CaTrust advancing(CaCertificate certificate) {
         return new CaTrust(issuer, certificate, false, reissued, retired);
     }
 
-    CaTrust with(NodeId node) {
+    public CaTrust with(NodeId node) {
         int at = Collections.binarySearch(reissued, node);
         if (at >= 0) {
             return this;
@@ -108,7 +108,7 @@ public record CaTrust(
     }
 
     /// Removes the node; when the last one has switched back, the change ends.
-    CaTrust without(NodeId node, long index) {
+    public CaTrust without(NodeId node, long index) {
         int at = Collections.binarySearch(reissued, node);
         if (at < 0) {
             return this;
@@ -120,11 +120,11 @@ public record CaTrust(
                 : new CaTrust(issuer, staged, returning, next, retired);
     }
 
-    CaTrust finalized(long index) {
+    public CaTrust finalized(long index) {
         return ended(staged, issuer, index);
     }
 
-    CaTrust abandoned(long index) {
+    public CaTrust abandoned(long index) {
         return reissued.isEmpty()
                 ? ended(issuer, staged, index)
                 : new CaTrust(issuer, staged, true, reissued, retired);

@@ -72,22 +72,22 @@ public final class CatalogHistory {
                 || (index < Long.MAX_VALUE && !entriesAfter(index, 1).isEmpty());
     }
 
-    long gap() {
+    public long gap() {
         return gap;
     }
 
-    CatalogHistory withGap(long next) {
+    public CatalogHistory withGap(long next) {
         return new CatalogHistory(begins, next, checkpoint, entries, proposals, bytes);
     }
 
     /// Index of the last change up to an index that is not before [#begins()].
-    long lastChangeUpTo(long index) {
+    public long lastChangeUpTo(long index) {
         List<CommittedEntry> included = entries.valuesFrom(0L, entry -> entry.index() <= index);
         return included.isEmpty() ? begins - gap : included.getLast().index();
     }
 
     /// An entry as it is kept: without its conditions, which were checked and are no changes.
-    static MetadataEntry withoutConditions(MetadataEntry entry) {
+    public static MetadataEntry withoutConditions(MetadataEntry entry) {
         return switch (entry) {
             case CatalogEntry.Once once ->
                     new CatalogEntry.Once(
@@ -110,12 +110,12 @@ public final class CatalogHistory {
     }
 
     /// The proposals that were applied and have not expired.
-    List<RequestId> proposals() {
+    public List<RequestId> proposals() {
         return proposals.values();
     }
 
     /// The reason why an entry that is to be applied once is rejected; null if it is not.
-    static @Nullable Rejected refusal(CatalogHistory history, RequestId id, long nowMicros) {
+    public static @Nullable Rejected refusal(CatalogHistory history, RequestId id, long nowMicros) {
         if (id.expiresAtMicros() < nowMicros) {
             return new Rejected(EXPIRED, "proposal " + id + " has expired");
         }
@@ -124,16 +124,16 @@ public final class CatalogHistory {
                 : new Rejected(LIMIT_REACHED, "too many changes of the catalog in half an hour");
     }
 
-    boolean hasApplied(RequestId id) {
+    public boolean hasApplied(RequestId id) {
         return proposals.get(id) != null;
     }
 
-    CatalogHistory withApplied(RequestId id) {
+    public CatalogHistory withApplied(RequestId id) {
         return new CatalogHistory(begins, gap, checkpoint, entries, proposals.with(id, id), bytes);
     }
 
     /// A history without the proposals that have expired.
-    CatalogHistory withoutExpired(long nowMicros) {
+    public CatalogHistory withoutExpired(long nowMicros) {
         SortedTable<RequestId, RequestId> next = proposals;
         for (RequestId old :
                 proposals.valuesFrom(
@@ -144,7 +144,7 @@ public final class CatalogHistory {
     }
 
     /// A history with one more entry; null if there is no room for it.
-    @Nullable CatalogHistory with(CommittedEntry entry) {
+    public @Nullable CatalogHistory with(CommittedEntry entry) {
         long next = bytes + ENTRY_BYTES + entry.data().length();
         return next > BYTES_MAX
                 ? null
@@ -158,14 +158,14 @@ public final class CatalogHistory {
     }
 
     /// A history whose entries after `index` are kept from now on.
-    CatalogHistory beginningAt(long index) {
+    public CatalogHistory beginningAt(long index) {
         return new CatalogHistory(index, 0, checkpoint, entries, proposals, bytes);
     }
 
     /// Replaces the entries up to an index by a checkpoint.
     ///
     /// @return the new history, or null and a refusal
-    static Checked checked(
+    public static Checked checked(
             CatalogHistory history, CatalogEntry.Checkpoint checkpoint, long lastIndex) {
         if (checkpoint.upTo() < history.begins || checkpoint.upTo() > lastIndex) {
             return new Checked(
@@ -194,9 +194,9 @@ public final class CatalogHistory {
     }
 
     /// The result of a checkpoint.
-    record Checked(CatalogHistory history, @Nullable Rejected refusal) {}
+    public record Checked(CatalogHistory history, @Nullable Rejected refusal) {}
 
-    static Rejected full() {
+    public static Rejected full() {
         return new Rejected(
                 LIMIT_REACHED,
                 "the changes of the catalog take more than %d bytes: propose a checkpoint"

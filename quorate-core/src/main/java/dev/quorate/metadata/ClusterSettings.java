@@ -52,7 +52,7 @@ public final class ClusterSettings {
     private ClusterSettings() {}
 
     /// The reason why the setting cannot be written; null if it can.
-    static MetadataOutcome.@Nullable Rejected refusal(
+    public static MetadataOutcome.@Nullable Rejected refusal(
             SortedMap<String, String> settings, String key, String value) {
         boolean present = settings.containsKey(key);
         if (key.equals(CLUSTER_ID) && present) {
@@ -87,7 +87,7 @@ public final class ClusterSettings {
     }
 
     /// A copy with the setting added or replaced.
-    static SortedMap<String, String> with(
+    public static SortedMap<String, String> with(
             SortedMap<String, String> settings, String key, String value) {
         TreeMap<String, String> next = new TreeMap<>(settings);
         next.put(key, value);

@@ -43,7 +43,7 @@ public record ClusterTopology(
     }
 
     /// The lowest possible next node id, if none was reserved.
-    static long leastNextNodeId(List<NodeInfo> nodes, List<NodeId> removed) {
+    public static long leastNextNodeId(List<NodeInfo> nodes, List<NodeId> removed) {
         long highest = nodes.isEmpty() ? 0 : nodes.getLast().id().value();
         long spent = removed.isEmpty() ? 0 : removed.getLast().value();
         if (Math.max(highest, spent) > NODE_ID_MAX) {
@@ -68,7 +68,7 @@ public record ClusterTopology(
     }
 
     /// A copy with the node added or replaced.
-    ClusterTopology with(NodeInfo node, long index) {
+    public ClusterTopology with(NodeInfo node, long index) {
         List<NodeInfo> next = new ArrayList<>(nodes);
         int at = position(node.id());
         if (at >= 0) {
@@ -81,7 +81,7 @@ public record ClusterTopology(
     }
 
     /// A copy without the node; its id is kept as removed.
-    ClusterTopology without(NodeId id, long index) {
+    public ClusterTopology without(NodeId id, long index) {
         List<NodeInfo> next = new ArrayList<>(nodes);
         next.remove(position(id));
         List<NodeId> spent = new ArrayList<>(removed);
@@ -90,7 +90,7 @@ public record ClusterTopology(
     }
 
     /// A copy with the id reserved, so that no other node gets it.
-    ClusterTopology withReserved(NodeId id) {
+    public ClusterTopology withReserved(NodeId id) {
         return new ClusterTopology(nodes, removed, Math.max(nextNodeId, id.value() + 1), epoch);
     }
 

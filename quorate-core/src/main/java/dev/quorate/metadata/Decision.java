@@ -22,7 +22,7 @@ public record Decision(
     /// The cluster version from which on decisions are recorded.
     public static final int VERSION = ClusterVersion.V3;
 
-    static final int CAUSE_LENGTH_MAX = 300;
+    public static final int CAUSE_LENGTH_MAX = 300;
     private static final int GROUPS_MAX = 2;
     private static final int NODES_MAX = 2;
 

@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.codec.FieldReader;
+import dev.quorate.metadata.codec.FieldWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -23,7 +25,7 @@ public record DecisionLog(List<Row> rows) {
     /// @param pauseMicros longest time for which writes to one of them were paused
     public record Row(
             long index, long stampMicros, Decision decision, int arrived, long pauseMicros) {
-        Row(long index, long stampMicros, Decision decision) {
+        public Row(long index, long stampMicros, Decision decision) {
             this(index, stampMicros, decision, 0, 0);
         }
 
@@ -44,7 +46,7 @@ public record DecisionLog(List<Row> rows) {
         return rows.stream().anyMatch(row -> row.decision.equals(decision));
     }
 
-    DecisionLog with(Row row) {
+    public DecisionLog with(Row row) {
         List<Row> next = new ArrayList<>(rows);
         boolean moves = row.movesVShards();
         if (rows.stream().filter(old -> old.movesVShards() == moves).count() >= ROWS_MAX / 2) {
@@ -55,7 +57,7 @@ public record DecisionLog(List<Row> rows) {
     }
 
     /// Adds the end of a move to the last decision about it.
-    DecisionLog withArrival(VShardId vshard, GroupId target, long pauseMicros) {
+    public DecisionLog withArrival(VShardId vshard, GroupId target, long pauseMicros) {
         List<Row> next = new ArrayList<>(rows);
         for (int at = rows.size() - 1; at >= 0; at--) {
             Row row = rows.get(at);
@@ -88,7 +90,7 @@ public record DecisionLog(List<Row> rows) {
 
     // ---- fields --------------------------------------------------------------------------------
 
-    static FieldWriter write(FieldWriter to, Decision decision) {
+    public static FieldWriter write(FieldWriter to, Decision decision) {
         BitSet vshards = new BitSet(VShardId.COUNT);
         decision.vshards().forEach(vshard -> vshards.set(vshard.value()));
         return to.numbers(1, decision.groups().stream().mapToLong(GroupId::value).toArray())
@@ -97,7 +99,7 @@ public record DecisionLog(List<Row> rows) {
                 .text(4, decision.cause());
     }
 
-    static Decision read(FieldReader from) {
+    public static Decision read(FieldReader from) {
         List<GroupId> groups = new ArrayList<>();
         for (long group : from.numbers(1)) {
             groups.add(new GroupId(group));
@@ -116,7 +118,7 @@ public record DecisionLog(List<Row> rows) {
         return new Decision(groups, vshards, nodes, cause, from.unknown());
     }
 
-    static FieldWriter table(DecisionLog log) {
+    public static FieldWriter table(DecisionLog log) {
         List<byte[]> rows = new ArrayList<>();
         for (Row row : log.rows()) {
             rows.add(
@@ -134,7 +136,7 @@ public record DecisionLog(List<Row> rows) {
         return new FieldWriter().sequence(1, rows);
     }
 
-    static DecisionLog readTable(ByteBuffer encoded) {
+    public static DecisionLog readTable(ByteBuffer encoded) {
         FieldReader from = new FieldReader("decisions", encoded);
         List<Row> rows = new ArrayList<>();
         for (ByteBuffer part : from.sequence(1)) {

@@ -136,15 +136,15 @@ public final class DescriptorTable {
         return drains.equals(other.drains) && attempts.equals(other.attempts);
     }
 
-    int attemptCount() {
+    public int attemptCount() {
         return attempts.size();
     }
 
-    int leaseCount() {
+    public int leaseCount() {
         return leases.size();
     }
 
-    int drainCount() {
+    public int drainCount() {
         return drains.size();
     }
 
@@ -171,19 +171,19 @@ public final class DescriptorTable {
                 new Key(descriptor, FIRST_NODE), lease -> lease.descriptor().equals(descriptor));
     }
 
-    DescriptorTable with(DescriptorLease lease) {
+    public DescriptorTable with(DescriptorLease lease) {
         return new DescriptorTable(leases.with(Key.of(lease), lease), drains, attempts);
     }
 
-    DescriptorTable with(Drain drain) {
+    public DescriptorTable with(Drain drain) {
         return new DescriptorTable(leases, drains.with(drain.descriptor(), drain), attempts);
     }
 
-    DescriptorTable without(DescriptorId descriptor, NodeId node) {
+    public DescriptorTable without(DescriptorId descriptor, NodeId node) {
         return new DescriptorTable(leases.without(new Key(descriptor, node)), drains, attempts);
     }
 
-    DescriptorTable with(Attempt attempt) {
+    public DescriptorTable with(Attempt attempt) {
         return new DescriptorTable(
                 leases,
                 drains,
@@ -191,7 +191,7 @@ public final class DescriptorTable {
     }
 
     /// A copy without one attempt, and without those that have expired.
-    DescriptorTable withoutAttempt(DescriptorId descriptor, long id, long stampMicros) {
+    public DescriptorTable withoutAttempt(DescriptorId descriptor, long id, long stampMicros) {
         return new DescriptorTable(
                 leases,
                 drains,
@@ -199,17 +199,17 @@ public final class DescriptorTable {
                         .withoutAll(attempt -> !attempt.drain.isLive(stampMicros)));
     }
 
-    DescriptorTable withoutDrain(DescriptorId descriptor) {
+    public DescriptorTable withoutDrain(DescriptorId descriptor) {
         return new DescriptorTable(leases, drains.without(descriptor), attempts);
     }
 
-    DescriptorTable without(Predicate<DescriptorLease> gone) {
+    public DescriptorTable without(Predicate<DescriptorLease> gone) {
         SortedTable<Key, DescriptorLease> next = leases.withoutAll(gone);
         return next.size() == leases.size() ? this : new DescriptorTable(next, drains, attempts);
     }
 
     /// A copy without expired leases and drains.
-    DescriptorTable swept(long stampMicros) {
+    public DescriptorTable swept(long stampMicros) {
         return new DescriptorTable(
                 leases.withoutAll(lease -> !lease.isLive(stampMicros)),
                 drains.withoutAll(drain -> !drain.isLive(stampMicros)),

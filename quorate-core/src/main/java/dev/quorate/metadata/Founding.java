@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.rules.TopologyRules;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;

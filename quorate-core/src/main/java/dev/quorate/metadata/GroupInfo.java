@@ -113,7 +113,7 @@ public record GroupInfo(
     }
 
     /// The record of a new group.
-    static GroupInfo founded(
+    public static GroupInfo founded(
             GroupId id, List<Member> founders, List<Member> listeners, long index) {
         return new GroupInfo(
                 id,
@@ -199,17 +199,17 @@ public record GroupInfo(
     }
 
     /// A copy with another placement.
-    GroupInfo withPlacement(List<Member> next, List<Member> nextListeners, long index) {
+    public GroupInfo withPlacement(List<Member> next, List<Member> nextListeners, long index) {
         return changed(next, nextListeners, configuration, quarantined, index);
     }
 
     /// A copy with another reported configuration.
-    GroupInfo withConfiguration(Configuration next, long index) {
+    public GroupInfo withConfiguration(Configuration next, long index) {
         return changed(members, listeners, next, quarantined, index);
     }
 
     /// A copy with one more quarantined replica.
-    GroupInfo withQuarantined(ReplicaId replica, long index) {
+    public GroupInfo withQuarantined(ReplicaId replica, long index) {
         List<ReplicaId> next = new ArrayList<>(quarantined);
         next.add(replica);
         next.sort(ReplicaId::compareTo);

@@ -88,7 +88,7 @@ public record Identities(List<StagedKey> staged, List<RevokedKey> revoked) {
         return null;
     }
 
-    Identities withStaged(NodeId node, Bytes spkiSha256) {
+    public Identities withStaged(NodeId node, Bytes spkiSha256) {
         List<StagedKey> next = new ArrayList<>(withoutStaged(node).staged);
         int at = 0;
         while (at < next.size() && next.get(at).node().compareTo(node) < 0) {
@@ -98,13 +98,13 @@ public record Identities(List<StagedKey> staged, List<RevokedKey> revoked) {
         return new Identities(next, revoked);
     }
 
-    Identities withoutStaged(NodeId node) {
+    public Identities withoutStaged(NodeId node) {
         return new Identities(
                 staged.stream().filter(key -> !key.node().equals(node)).toList(), revoked);
     }
 
     /// A copy with the key revoked; the first revocation of a key is kept.
-    Identities withRevoked(RevokedKey key) {
+    public Identities withRevoked(RevokedKey key) {
         if (revocation(key.spkiSha256()) != null) {
             return this;
         }

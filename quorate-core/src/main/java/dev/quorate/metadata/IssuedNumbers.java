@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.rules.MetadataDraft;
 import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class IssuedNumbers {
     }
 
     /// The fencing token of a value that the present entry creates.
-    static long token(MetadataDraft draft) {
+    public static long token(MetadataDraft draft) {
         return draft.index + (draft.version < ClusterVersion.V4 ? 0 : tokenFloor(draft.settings));
     }
 

@@ -50,11 +50,11 @@ public record JoinTokenState(
             this.code = code;
         }
 
-        int code() {
+        public int code() {
             return code;
         }
 
-        static @Nullable Lifecycle ofCode(long code) {
+        public static @Nullable Lifecycle ofCode(long code) {
             return code >= 1 && code <= ALL.size() ? ALL.get((int) code - 1) : null;
         }
     }
@@ -123,12 +123,12 @@ public record JoinTokenState(
     }
 
     /// The last step's index in group 0's log.
-    long lastIndex() {
+    public long lastIndex() {
         return history.getLast().index();
     }
 
     /// A copy after one more transition.
-    JoinTokenState next(
+    public JoinTokenState next(
             long index, long stampMicros, Lifecycle to, @Nullable Presenter nextPresenter) {
         List<Step> steps = new ArrayList<>(history);
         if (steps.size() == HISTORY_MAX) {
@@ -144,7 +144,7 @@ public record JoinTokenState(
     }
 
     /// A copy with a longer reservation, which is not recorded as a transition.
-    JoinTokenState prolonged(long untilMicros) {
+    public JoinTokenState prolonged(long untilMicros) {
         return presenter == null
                 ? this
                 : new JoinTokenState(

@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.rules.MetadataDraft;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class Leftovers {
     }
 
     /// The settings without the unused ones; removes the versions of those from the draft.
-    static SortedMap<String, String> dropSettings(
+    public static SortedMap<String, String> dropSettings(
             MetadataDraft draft, SortedMap<String, String> settings) {
         SortedMap<String, String> used = new TreeMap<>(settings);
         used.entrySet().removeIf(setting -> isUnused(setting, draft.routing));

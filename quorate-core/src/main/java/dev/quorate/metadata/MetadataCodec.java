@@ -5,6 +5,10 @@ import static dev.quorate.metadata.MetadataFormatException.Problem.TOO_LARGE;
 import static dev.quorate.metadata.MetadataFormatException.Problem.UNKNOWN_KIND;
 import static dev.quorate.metadata.MetadataFormatException.Problem.UNKNOWN_VERSION;
 
+import dev.quorate.metadata.codec.EntryFields;
+import dev.quorate.metadata.codec.EntryKind;
+import dev.quorate.metadata.codec.FieldReader;
+import dev.quorate.metadata.codec.FieldWriter;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import dev.quorate.types.RequestId;

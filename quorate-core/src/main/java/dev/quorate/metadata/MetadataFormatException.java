@@ -18,7 +18,7 @@ public final class MetadataFormatException extends RuntimeException {
 
     private final Problem problem;
 
-    MetadataFormatException(Problem problem, String sentence) {
+    public MetadataFormatException(Problem problem, String sentence) {
         super(sentence);
         this.problem = problem;
     }

@@ -161,7 +161,7 @@ public record MetadataView(
     }
 
     /// A copy with other replica moves.
-    MetadataView withMigrations(MigrationStateTable next) {
+    public MetadataView withMigrations(MigrationStateTable next) {
         return new MetadataView(
                 index,
                 stampMicros,

@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.codec.MigrationFields;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.UUID;
@@ -46,7 +47,7 @@ public sealed interface MigrationChange extends MetadataEntry {
         }
 
         /// The checksum of a payload's bytes.
-        static long crc32c(Bytes payload) {
+        public static long crc32c(Bytes payload) {
             CRC32C crc = new CRC32C();
             crc.update(payload.asBuffer());
             return crc.getValue();

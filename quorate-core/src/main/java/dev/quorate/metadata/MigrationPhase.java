@@ -38,7 +38,7 @@ public enum MigrationPhase {
     }
 
     /// The phase with the given code, or null.
-    static @Nullable MigrationPhase ofCode(long code) {
+    public static @Nullable MigrationPhase ofCode(long code) {
         return code >= 1 && code <= ALL.size() ? ALL.get((int) code - 1) : null;
     }
 }

@@ -139,7 +139,7 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
         return null;
     }
 
-    MigrationStateTable with(Row row) {
+    public MigrationStateTable with(Row row) {
         List<Row> next = new ArrayList<>(rows);
         for (int i = 0; i < next.size(); i++) {
             if (next.get(i).id().equals(row.id())) {
@@ -151,7 +151,7 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
         return new MigrationStateTable(next, ended);
     }
 
-    MigrationStateTable without(UUID id, Ended end) {
+    public MigrationStateTable without(UUID id, Ended end) {
         List<Ended> next = new ArrayList<>(ended);
         if (next.size() == ENDED_MAX) {
             next.removeFirst();
@@ -163,7 +163,7 @@ public record MigrationStateTable(List<Row> rows, List<Ended> ended) {
 
     /// A copy with the move marked as damaged; unchanged if it is not in progress or past its
     /// cut-over.
-    MigrationStateTable withFailed(UUID id) {
+    public MigrationStateTable withFailed(UUID id) {
         Row row = row(id);
         return row == null || row.failed() || !row.phase().isAbortable()
                 ? this

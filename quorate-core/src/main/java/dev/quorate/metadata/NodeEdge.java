@@ -58,7 +58,7 @@ public record NodeEdge(NodeState from, Command command, NodeState to) {
                     new NodeEdge(DECOMMISSIONED, Command.LEAVE, REMOVED));
 
     /// The transition of `command` from `state`; null if it is not allowed.
-    static @Nullable NodeEdge find(NodeState state, Command command) {
+    public static @Nullable NodeEdge find(NodeState state, Command command) {
         for (NodeEdge edge : TABLE) {
             if (edge.from == state && edge.command == command) {
                 return edge;

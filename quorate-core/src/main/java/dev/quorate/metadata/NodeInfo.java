@@ -109,7 +109,7 @@ public record NodeInfo(
     }
 
     /// A copy with other addresses.
-    NodeInfo withAddresses(
+    public NodeInfo withAddresses(
             String nextLinks, String nextClient, SortedMap<String, String> nextAddresses) {
         return new NodeInfo(
                 id,

@@ -33,7 +33,7 @@ public enum NodeState {
     }
 
     /// The state with the given code, or null.
-    static @Nullable NodeState ofCode(long code) {
+    public static @Nullable NodeState ofCode(long code) {
         return code >= 1 && code <= ALL.size() ? ALL.get((int) code - 1) : null;
     }
 }

@@ -63,14 +63,14 @@ public final class RegistryTable {
     }
 
     /// Whether there is no room for a new value, or for one that is larger than before.
-    boolean isFull(RegistryValue next) {
+    public boolean isFull(RegistryValue next) {
         RegistryValue old = values.get(next.key());
         int more = next.bytes() - (old == null ? 0 : old.bytes());
         return (old == null && values.size() >= VALUES_MAX)
                 || (more > 0 && bytes + more > BYTES_MAX);
     }
 
-    RegistryTable with(RegistryValue value) {
+    public RegistryTable with(RegistryValue value) {
         RegistryValue old = values.get(value.key());
         return new RegistryTable(
                 values.with(value.key(), value),
@@ -78,20 +78,20 @@ public final class RegistryTable {
                 bytes + value.bytes() - (old == null ? 0 : old.bytes()));
     }
 
-    RegistryTable without(RegistryKey key) {
+    public RegistryTable without(RegistryKey key) {
         RegistryValue old = values.get(key);
         return old == null
                 ? this
                 : new RegistryTable(values.without(key), sessions, bytes - old.bytes());
     }
 
-    RegistryTable with(NodeSession session) {
+    public RegistryTable with(NodeSession session) {
         return new RegistryTable(values, sessions.with(session.boot().node(), session), bytes);
     }
 
     /// A copy without the session of a node's starts before `incarnation`, and without the values
     /// that they own.
-    RegistryTable withoutBootsBefore(NodeId node, long incarnation) {
+    public RegistryTable withoutBootsBefore(NodeId node, long incarnation) {
         NodeSession session = sessions.get(node);
         if (session == null || session.boot().incarnation() >= incarnation) {
             return this;

@@ -42,7 +42,7 @@ public record RestoreState(String name, long number, Stage stage) {
         /// All vShards are open again, and the backup was not restored.
         CANCELLED;
 
-        boolean follows(Stage before) {
+        public boolean follows(Stage before) {
             return switch (this) {
                 case CLOSING -> false;
                 case LOADING, WITHDRAWING -> before == CLOSING;
@@ -94,7 +94,7 @@ public record RestoreState(String name, long number, Stage stage) {
                 : new MetadataEntry.SetClusterSetting(INCOMPLETE, text());
     }
 
-    String text() {
+    public String text() {
         return name + " " + number + stage.suffix();
     }
 }

@@ -1,8 +1,10 @@
 package dev.quorate.metadata;
 
+import dev.quorate.metadata.codec.FieldReader;
+import dev.quorate.metadata.codec.FieldWriter;
 import java.util.List;
 
-/// Begins a restore, or takes it to its next stage; see [RestoreRules].
+/// Begins a restore, or takes it to its next stage; see [dev.quorate.metadata.rules.RestoreRules].
 public record RestoreStep(RestoreState next, UnknownFields unknown) implements MetadataEntry {
     private static final List<RestoreState.Stage> STAGES = List.of(RestoreState.Stage.values());
     private static final int NAME_LENGTH_MAX = 1024;
@@ -22,13 +24,13 @@ public record RestoreStep(RestoreState next, UnknownFields unknown) implements M
         this(next, UnknownFields.NONE);
     }
 
-    FieldWriter write(FieldWriter to) {
+    public FieldWriter write(FieldWriter to) {
         return to.text(1, next.name())
                 .number(2, next.number())
                 .number(3, STAGES.indexOf(next.stage()));
     }
 
-    static RestoreStep read(FieldReader from) {
+    public static RestoreStep read(FieldReader from) {
         String name = from.text(1);
         long number = from.number(2);
         int stage = from.count(3);

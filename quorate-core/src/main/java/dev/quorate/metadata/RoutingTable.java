@@ -92,7 +92,7 @@ public final class RoutingTable {
     }
 
     /// Why no further group can be created in a cluster of this version; null if one can.
-    @Nullable String whyFull(int version) {
+    public @Nullable String whyFull(int version) {
         int count = version >= VERSION ? groups.size() : issued.size();
         if (count >= GROUPS_MAX) {
             return "a cluster has at most " + GROUPS_MAX + " groups";
@@ -108,7 +108,7 @@ public final class RoutingTable {
     }
 
     /// The records of all groups that were ever created, by id.
-    List<GroupInfo> issued() {
+    public List<GroupInfo> issued() {
         return issued;
     }
 
@@ -129,7 +129,7 @@ public final class RoutingTable {
     }
 
     /// A copy with the group replaced, or added if its id is the next one.
-    RoutingTable with(GroupInfo group) {
+    public RoutingTable with(GroupInfo group) {
         int at = (int) group.id().value();
         if (group.id().value() > issued.size() || at >= ISSUED_MAX) {
             throw new IllegalArgumentException(
@@ -150,12 +150,12 @@ public final class RoutingTable {
     /// A copy without the group, which owns no vShard.
     ///
     /// @param index entry of group 0's log that removes it
-    RoutingTable without(GroupId group, long index) {
+    public RoutingTable without(GroupId group, long index) {
         return with(GroupInfo.removed(group, index));
     }
 
     /// A copy with the vShard owned by an existing data group.
-    RoutingTable with(VShardId vshard, GroupId group, long epoch) {
+    public RoutingTable with(VShardId vshard, GroupId group, long epoch) {
         if (group(group) == null || group.equals(GroupId.METADATA) || epoch < 1) {
             throw new IllegalArgumentException(
                     vshard + " cannot belong to " + group + " at epoch " + epoch);

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /// SHA-256 hashes by which group 0 identifies keys, certificates and tokens.
-final class Sha256 {
+public final class Sha256 {
     static final int LENGTH = 32;
 
     private static final int BRIEF_LENGTH = 6;
@@ -32,7 +32,7 @@ final class Sha256 {
     }
 
     /// The first digits, for messages.
-    static String brief(Bytes hash) {
+    public static String brief(Bytes hash) {
         int length = Math.min(BRIEF_LENGTH, hash.length());
         return HexFormat.of().formatHex(hash.toByteArray(), 0, length);
     }

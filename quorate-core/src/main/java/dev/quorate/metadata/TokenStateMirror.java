@@ -66,7 +66,7 @@ public record TokenStateMirror(List<JoinTokenState> tokens) {
     }
 
     /// The key for which a token has reserved the node id; empty for none.
-    Bytes keyReserving(NodeId node) {
+    public Bytes keyReserving(NodeId node) {
         for (JoinTokenState token : tokens) {
             JoinTokenState.Presenter presenter = token.presenter();
             if (presenter != null && presenter.node().equals(node)) {
@@ -77,7 +77,7 @@ public record TokenStateMirror(List<JoinTokenState> tokens) {
     }
 
     /// A copy with the token replaced or added.
-    TokenStateMirror with(JoinTokenState token) {
+    public TokenStateMirror with(JoinTokenState token) {
         List<JoinTokenState> next = new ArrayList<>(tokens);
         for (int i = 0; i < next.size(); i++) {
             if (next.get(i).hash().equals(token.hash())) {
@@ -90,7 +90,7 @@ public record TokenStateMirror(List<JoinTokenState> tokens) {
     }
 
     /// A copy with room for one more token; null if all are still in use.
-    @Nullable TokenStateMirror withRoom(long stampMicros) {
+    public @Nullable TokenStateMirror withRoom(long stampMicros) {
         if (tokens.size() < TOKENS_MAX) {
             return this;
         }

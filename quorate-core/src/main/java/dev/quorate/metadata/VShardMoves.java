@@ -73,14 +73,14 @@ public record VShardMoves(List<Row> rows, List<Merge> merges, List<Row> abandone
         return null;
     }
 
-    VShardMoves with(Row row) {
+    public VShardMoves with(Row row) {
         List<Row> next = new ArrayList<>(without(row.vshard()).rows);
         next.add(row);
         next.sort(Comparator.comparingInt(other -> other.vshard().value()));
         return new VShardMoves(next, merges, abandoned);
     }
 
-    VShardMoves without(VShardId vshard) {
+    public VShardMoves without(VShardId vshard) {
         return row(vshard) == null
                 ? this
                 : new VShardMoves(
@@ -105,27 +105,27 @@ public record VShardMoves(List<Row> rows, List<Merge> merges, List<Row> abandone
                 .anyMatch(row -> row.source().equals(group) || row.target().equals(group));
     }
 
-    VShardMoves with(Merge merge) {
+    public VShardMoves with(Merge merge) {
         List<Merge> next = new ArrayList<>(merges);
         next.add(merge);
         next.sort(Comparator.comparing(Merge::group));
         return new VShardMoves(rows, next, abandoned);
     }
 
-    VShardMoves withoutMergeOf(GroupId group) {
+    public VShardMoves withoutMergeOf(GroupId group) {
         return new VShardMoves(
                 rows,
                 merges.stream().filter(merge -> !merge.group().equals(group)).toList(),
                 abandoned);
     }
 
-    VShardMoves withAbandoned(Row row) {
+    public VShardMoves withAbandoned(Row row) {
         List<Row> next = new ArrayList<>(abandoned);
         next.add(row);
         return new VShardMoves(without(row.vshard()).rows, merges, next);
     }
 
-    VShardMoves withoutAbandoned(Predicate<Row> isDone) {
+    public VShardMoves withoutAbandoned(Predicate<Row> isDone) {
         return new VShardMoves(rows, merges, abandoned.stream().filter(isDone.negate()).toList());
     }
 }

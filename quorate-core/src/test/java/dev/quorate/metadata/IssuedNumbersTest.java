@@ -3,6 +3,7 @@ package dev.quorate.metadata;
 import static dev.quorate.metadata.Samples.applied;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.metadata.rules.RestoreRulesTest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.metadata.MetadataFormatException.Problem;
+import dev.quorate.metadata.codec.EntryKind;
+import dev.quorate.metadata.codec.FieldWriter;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

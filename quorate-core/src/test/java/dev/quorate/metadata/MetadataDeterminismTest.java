@@ -3,6 +3,7 @@ package dev.quorate.metadata;
 import static dev.quorate.metadata.Samples.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.metadata.codec.EntryKind;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,6 +1,7 @@
 package dev.quorate.metadata;
 
 import dev.quorate.fuzz.FuzzTarget;
+import dev.quorate.metadata.codec.EntryKind;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import static dev.quorate.metadata.Samples.node;
 import static dev.quorate.metadata.Samples.pin;
 import static dev.quorate.metadata.Samples.v;
 
+import dev.quorate.metadata.codec.EntryKind;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;

@@ -18,42 +18,42 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Values shared by the tests of this package.
-final class Samples {
-    static final ClusterId CLUSTER = new ClusterId(0x0123456789abcdefL, 0x0fedcba987654321L);
+public final class Samples {
+    public static final ClusterId CLUSTER = new ClusterId(0x0123456789abcdefL, 0x0fedcba987654321L);
 
     private Samples() {}
 
-    static NodeId n(long id) {
+    public static NodeId n(long id) {
         return new NodeId(id);
     }
 
-    static GroupId g(long id) {
+    public static GroupId g(long id) {
         return new GroupId(id);
     }
 
-    static VShardId v(int id) {
+    public static VShardId v(int id) {
         return new VShardId(id);
     }
 
-    static Member m(long node, long replica) {
+    public static Member m(long node, long replica) {
         return new Member(n(node), new ReplicaId(replica));
     }
 
-    static Bytes pin(int seed) {
+    public static Bytes pin(int seed) {
         byte[] pin = new byte[NodeInfo.PIN_LENGTH];
         Arrays.fill(pin, (byte) seed);
         return Bytes.copyOf(pin);
     }
 
-    static NodeInfo node(long id) {
+    public static NodeInfo node(long id) {
         return NodeInfo.joining(n(id), "10.0.0." + id + ":9000", "10.0.0." + id + ":6379");
     }
 
-    static NodeInfo learner(long id) {
+    public static NodeInfo learner(long id) {
         return node(id).withState(NodeState.LEARNER);
     }
 
-    static List<NodeInfo> nodes(int count) {
+    public static List<NodeInfo> nodes(int count) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (int id = 1; id <= count; id++) {
             nodes.add(node(id));
@@ -61,27 +61,27 @@ final class Samples {
         return nodes;
     }
 
-    static CommittedEntry committed(long index, MetadataEntry entry) {
+    public static CommittedEntry committed(long index, MetadataEntry entry) {
         return new CommittedEntry(index, index * 1000, MetadataCodec.encode(entry));
     }
 
-    static MetadataEntry ddl(String text) {
+    public static MetadataEntry ddl(String text) {
         return new MetadataEntry.CatalogDdl(Bytes.utf8(text));
     }
 
-    static MetadataEntry batch(MetadataEntry... entries) {
+    public static MetadataEntry batch(MetadataEntry... entries) {
         return new MetadataEntry.Batch(List.of(entries));
     }
 
     /// A founded cluster of `nodes` nodes at index 1.
-    static MetadataState founded(int nodes, int groups, int replicationFactor) {
+    public static MetadataState founded(int nodes, int groups, int replicationFactor) {
         return applied(
                 MetadataState.EMPTY,
                 Founding.batch(CLUSTER, nodes(nodes), groups, replicationFactor));
     }
 
     /// The state after these entries; fails if one is rejected.
-    static MetadataState applied(MetadataState from, MetadataEntry... entries) {
+    public static MetadataState applied(MetadataState from, MetadataEntry... entries) {
         MetadataState state = from;
         for (MetadataEntry entry : entries) {
             MetadataState.Step step = state.apply(state.index() + 1, 1, entry);
@@ -94,11 +94,11 @@ final class Samples {
     }
 
     /// The outcome of one more entry.
-    static MetadataOutcome outcome(MetadataState state, MetadataEntry entry) {
+    public static MetadataOutcome outcome(MetadataState state, MetadataEntry entry) {
         return state.apply(state.index() + 1, 1, entry).outcome();
     }
 
-    static GroupInfo group(MetadataView view, long id) {
+    public static GroupInfo group(MetadataView view, long id) {
         GroupInfo group = view.routing().group(g(id));
         if (group == null) {
             throw new AssertionError("there is no group " + id);
@@ -247,22 +247,23 @@ final class Samples {
                                         g(1), List.of(m(1, 4), m(3, 5), m(2, 6))))));
     }
 
-    static DescriptorId descriptor(String name) {
+    public static DescriptorId descriptor(String name) {
         return new DescriptorId(1, "table", name);
     }
 
     /// A lease of a node before its first restart.
-    static DescriptorLease lease(String name, long version, long node, long expiresAtMicros) {
+    public static DescriptorLease lease(
+            String name, long version, long node, long expiresAtMicros) {
         return new DescriptorLease(descriptor(name), version, n(node), 0, expiresAtMicros);
     }
 
-    static MigrationChange.Checkpoint checkpoint(
+    public static MigrationChange.Checkpoint checkpoint(
             long migration, int attempt, MigrationPayload payload) {
         return MigrationChange.Checkpoint.of(new UUID(9, migration), attempt, payload);
     }
 
     /// Moves group 1's replica from node 3 to node 4.
-    static MigrationPayload.AddLearner addLearner(int vshard) {
+    public static MigrationPayload.AddLearner addLearner(int vshard) {
         return new MigrationPayload.AddLearner(
                 v(vshard),
                 n(3),
@@ -273,7 +274,7 @@ final class Samples {
                 List.of(m(1, 4), m(3, 5), m(2, 6)));
     }
 
-    static CaCertificate ca(String name) {
+    public static CaCertificate ca(String name) {
         return CaCertificate.of(Bytes.utf8(name));
     }
 
@@ -282,7 +283,8 @@ final class Samples {
     }
 
     /// The state after one entry at the given log time; fails if it is rejected.
-    static MetadataState appliedAt(MetadataState state, long stampMicros, MetadataEntry entry) {
+    public static MetadataState appliedAt(
+            MetadataState state, long stampMicros, MetadataEntry entry) {
         MetadataState.Step step = state.apply(state.index() + 1, stampMicros, entry);
         if (!(step.outcome() instanceof MetadataOutcome.Applied)) {
             throw new AssertionError(entry + " was not applied: " + step.outcome());
@@ -292,7 +294,7 @@ final class Samples {
 
     /// The reason for which the state rejects the entry at the given log time; null if it is
     /// applied.
-    static MetadataOutcome.@Nullable Code codeAt(
+    public static MetadataOutcome.@Nullable Code codeAt(
             MetadataState state, long stampMicros, MetadataEntry entry) {
         MetadataState.Step step = state.apply(state.index() + 1, stampMicros, entry);
         if (step.outcome() instanceof MetadataOutcome.Rejected(MetadataOutcome.Code code, _)) {

@@ -1,0 +1,162 @@
+package dev.quorate.metadata.codec;
+
+import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.NodeSession;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryTable;
+import dev.quorate.metadata.RegistryValue;
+import dev.quorate.types.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The fields of the registry, in entries and in the state. Tags are never changed or reused.
+final class RegistryFields {
+    private static final List<RegistryChange.EndSession.Cause> CAUSES =
+            List.of(RegistryChange.EndSession.Cause.values());
+
+    private RegistryFields() {}
+
+    static FieldWriter write(FieldWriter to, RegistryChange change) {
+        return switch (change) {
+            case RegistryChange.Put e ->
+                    to.message(1, key(e.key()))
+                            .bytes(2, e.content())
+                            .message(3, boot(e.owner()))
+                            // ANY is -1 and ABSENT is 0, which is left out
+                            .number(4, e.expected());
+            case RegistryChange.Remove e -> to.message(1, key(e.key())).number(4, e.expected());
+            case RegistryChange.KeepSession e ->
+                    to.message(1, boot(e.boot())).number(2, e.micros());
+            case RegistryChange.EndSession e ->
+                    to.message(1, boot(e.boot())).number(2, CAUSES.indexOf(e.cause()));
+        };
+    }
+
+    static RegistryChange read(EntryKind kind, FieldReader from) {
+        return switch (kind) {
+            case REGISTRY_PUT -> {
+                RegistryKey key = readKey(from.message(1));
+                Bytes content = from.bytes(2);
+                NodeBoot owner = readBoot(from.message(3));
+                long expected = from.number(4);
+                yield new RegistryChange.Put(key, content, owner, expected, from.unknown());
+            }
+            case REGISTRY_REMOVE -> {
+                RegistryKey key = readKey(from.message(1));
+                long expected = from.number(4);
+                yield new RegistryChange.Remove(key, expected, from.unknown());
+            }
+            case SESSION_KEEP -> {
+                NodeBoot boot = requiredBoot(from);
+                long micros = from.number(2);
+                yield new RegistryChange.KeepSession(boot, micros, from.unknown());
+            }
+            case SESSION_END -> {
+                NodeBoot boot = requiredBoot(from);
+                int cause = from.count(2);
+                if (cause >= CAUSES.size()) {
+                    throw from.unknownKind("cause " + cause);
+                }
+                yield new RegistryChange.EndSession(boot, CAUSES.get(cause), from.unknown());
+            }
+            default -> throw from.malformed("not an entry about the registry: " + kind);
+        };
+    }
+
+    private static NodeBoot requiredBoot(FieldReader from) {
+        NodeBoot boot = readBoot(from.message(1));
+        if (boot == null) {
+            throw from.malformed("a session without a node");
+        }
+        return boot;
+    }
+
+    static FieldWriter table(RegistryTable table) {
+        List<byte[]> values = new ArrayList<>();
+        for (RegistryValue value : table.values()) {
+            values.add(
+                    new FieldWriter()
+                            .message(1, key(value.key()))
+                            .bytes(2, value.content())
+                            .message(3, boot(value.owner()))
+                            .number(4, value.createdIndex())
+                            .number(5, value.changedIndex())
+                            .toByteArray());
+        }
+        List<byte[]> sessions = new ArrayList<>();
+        for (NodeSession session : table.sessions()) {
+            sessions.add(
+                    new FieldWriter()
+                            .message(1, boot(session.boot()))
+                            .number(2, session.expiresAtMicros())
+                            .toByteArray());
+        }
+        return new FieldWriter().sequence(1, values).sequence(2, sessions);
+    }
+
+    static RegistryTable readTable(ByteBuffer encoded) {
+        FieldReader from = new FieldReader("registry", encoded);
+        RegistryTable table = RegistryTable.EMPTY;
+        @Nullable RegistryKey last = null;
+        for (ByteBuffer part : from.sequence(1)) {
+            FieldReader value = new FieldReader("registry value", part);
+            RegistryKey key = readKey(value.message(1));
+            if (last != null && last.compareTo(key) >= 0) {
+                throw from.malformed("the keys do not ascend");
+            }
+            last = key;
+            table =
+                    table.with(
+                            new RegistryValue(
+                                    key,
+                                    value.bytes(2),
+                                    readBoot(value.message(3)),
+                                    value.number(4),
+                                    value.number(5)));
+            value.requireAllKnown();
+        }
+        long lastNode = 0;
+        for (ByteBuffer part : from.sequence(2)) {
+            FieldReader session = new FieldReader("node session", part);
+            NodeBoot boot = requiredBoot(session);
+            if (boot.node().value() <= lastNode) {
+                throw from.malformed("the nodes do not ascend");
+            }
+            lastNode = boot.node().value();
+            table = table.with(new NodeSession(boot, session.number(2)));
+            session.requireAllKnown();
+        }
+        from.requireAllKnown();
+        return table;
+    }
+
+    private static FieldWriter key(RegistryKey key) {
+        return new FieldWriter().text(1, key.kind()).text(2, key.name()).text(3, key.member());
+    }
+
+    private static RegistryKey readKey(ByteBuffer encoded) {
+        FieldReader from = new FieldReader("registry key", encoded);
+        RegistryKey key = new RegistryKey(from.text(1), from.text(2), from.text(3));
+        from.requireAllKnown();
+        return key;
+    }
+
+    private static FieldWriter boot(@Nullable NodeBoot boot) {
+        return boot == null
+                ? new FieldWriter()
+                : new FieldWriter().number(1, boot.node().value()).number(2, boot.incarnation());
+    }
+
+    private static @Nullable NodeBoot readBoot(ByteBuffer encoded) {
+        if (!encoded.hasRemaining()) {
+            return null;
+        }
+        FieldReader from = new FieldReader("boot of a node", encoded);
+        NodeBoot boot = new NodeBoot(from.node(1), from.number(2));
+        from.requireAllKnown();
+        return boot;
+    }
+}

@@ -7,4 +7,5 @@ module dev.quorate.storage {
     requires transitive dev.quorate.core;
 
     exports dev.quorate.storage;
+    exports dev.quorate.storage.snapshot;
 }

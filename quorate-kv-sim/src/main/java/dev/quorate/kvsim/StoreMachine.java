@@ -7,7 +7,7 @@ import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
-import dev.quorate.storage.SnapshotReader;
+import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;

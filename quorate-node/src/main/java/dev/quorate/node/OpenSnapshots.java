@@ -5,7 +5,7 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.storage.Disk.DiskFull;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.SnapshotStore;
+import dev.quorate.storage.snapshot.SnapshotStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.quorate.node;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.StateFiles;
+import dev.quorate.storage.snapshot.StateFiles;
 import dev.quorate.transport.Background;
 import dev.quorate.types.GroupId;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeEffect.FetchSnapshot;
-import dev.quorate.storage.IncomingSnapshot;
-import dev.quorate.storage.SnapshotStore;
+import dev.quorate.storage.snapshot.IncomingSnapshot;
+import dev.quorate.storage.snapshot.SnapshotStore;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

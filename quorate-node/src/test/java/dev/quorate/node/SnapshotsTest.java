@@ -13,7 +13,7 @@ import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.SnapshotStore;
+import dev.quorate.storage.snapshot.SnapshotStore;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;

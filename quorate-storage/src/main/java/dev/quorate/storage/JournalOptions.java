@@ -1,5 +1,8 @@
 package dev.quorate.storage;
 
+import dev.quorate.storage.journal.Location;
+import dev.quorate.storage.journal.RecordFormat;
+import dev.quorate.storage.journal.Segment;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;

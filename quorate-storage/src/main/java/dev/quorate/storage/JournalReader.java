@@ -2,6 +2,14 @@ package dev.quorate.storage;
 
 import dev.quorate.core.StoredReplica;
 import dev.quorate.raft.Entry;
+import dev.quorate.storage.journal.LogReader;
+import dev.quorate.storage.journal.Recovery;
+import dev.quorate.storage.journal.Replay;
+import dev.quorate.storage.journal.ReplicaLog;
+import dev.quorate.storage.journal.SegmentChain;
+import dev.quorate.storage.journal.SegmentHeader;
+import dev.quorate.storage.journal.SegmentTable;
+import dev.quorate.storage.journal.TailMarker;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;

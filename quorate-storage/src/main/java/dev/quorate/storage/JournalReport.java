@@ -1,6 +1,14 @@
 package dev.quorate.storage;
 
 import dev.quorate.core.StoredReplica;
+import dev.quorate.storage.journal.Recovery;
+import dev.quorate.storage.journal.Replay;
+import dev.quorate.storage.journal.SegmentChain;
+import dev.quorate.storage.journal.SegmentHeader;
+import dev.quorate.storage.journal.SegmentScan;
+import dev.quorate.storage.journal.SegmentTable;
+import dev.quorate.storage.journal.SegmentWalk;
+import dev.quorate.storage.journal.TailMarker;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// A disk in memory that loses data in a crash like a real one: any subset of the sectors written
 /// since the last force survives, and a prefix of the name changes. A bad sector can be neither
 /// read nor written in part; writing it as a whole repairs it.
-final class CrashDisk implements Disk {
-    static final int SECTOR_BYTES = 512;
+public final class CrashDisk implements Disk {
+    public static final int SECTOR_BYTES = 512;
 
     /// A simulated crash of the machine during an operation.
     static final class Crash extends RuntimeException {
@@ -40,7 +40,7 @@ final class CrashDisk implements Disk {
     /// state.
     private List<TreeMap<String, Content>> names = new ArrayList<>(List.of(new TreeMap<>()));
 
-    long capacityBytes = Long.MAX_VALUE;
+    public long capacityBytes = Long.MAX_VALUE;
     int operationsUntilCrash = Integer.MAX_VALUE;
     int operationsUntilFailure = Integer.MAX_VALUE;
     int operationsUntilFull = Integer.MAX_VALUE;
@@ -50,7 +50,7 @@ final class CrashDisk implements Disk {
     int operationsAfterFailure;
 
     /// Cuts the power: a random part of the unforced data survives.
-    void losePower(Random random) {
+    public void losePower(Random random) {
         operationsUntilCrash = Integer.MAX_VALUE;
         TreeMap<String, Content> survivors = names.get(random.nextInt(names.size()));
         names = new ArrayList<>(List.of(survivors));
@@ -72,7 +72,7 @@ final class CrashDisk implements Disk {
     }
 
     /// Fills the disk completely and deletes spare segments.
-    void fill() {
+    public void fill() {
         names.forEach(map -> map.keySet().removeIf(name -> name.endsWith(".spare")));
         capacityBytes = 0;
     }
@@ -82,7 +82,7 @@ final class CrashDisk implements Disk {
     }
 
     /// A copy of the file's bytes, for tests that change them.
-    byte[] bytes(String file) {
+    public byte[] bytes(String file) {
         return file(file).cache.clone();
     }
 
@@ -94,16 +94,16 @@ final class CrashDisk implements Disk {
     }
 
     /// Makes the sector with this byte unreadable.
-    void markDefective(String file, long at) {
+    public void markDefective(String file, long at) {
         file(file).bad.set((int) at / SECTOR_BYTES);
     }
 
     /// Whether some file has a bad sector.
-    boolean hasBadSector() {
+    public boolean hasBadSector() {
         return names.getLast().values().stream().anyMatch(content -> !content.bad.isEmpty());
     }
 
-    void replace(String file, byte[] bytes) {
+    public void replace(String file, byte[] bytes) {
         Content content = new Content(bytes.length);
         content.cache = bytes.clone();
         content.durable = bytes.clone();
@@ -111,7 +111,7 @@ final class CrashDisk implements Disk {
     }
 
     /// An independent copy; everything in it is durable.
-    CrashDisk copy() {
+    public CrashDisk copy() {
         CrashDisk copy = new CrashDisk();
         names.getLast()
                 .forEach((file, content) -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.quorate.core.LostReplica;
 import dev.quorate.lane.LogStore;
 import dev.quorate.raft.HardState;
+import dev.quorate.storage.journal.Segment;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.ReplicaId;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package dev.quorate.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.HardState;
+import dev.quorate.storage.journal.Segment;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.ReplicaId;

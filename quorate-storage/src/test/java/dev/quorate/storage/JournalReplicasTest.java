@@ -10,6 +10,7 @@ import dev.quorate.raft.HardState;
 import dev.quorate.raft.Restored;
 import dev.quorate.raft.Restored.Configured;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.storage.journal.RecordFormat;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.NodeInput;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.HardState;
+import dev.quorate.storage.journal.Segment;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.ReplicaId;
 import java.util.List;

@@ -25,16 +25,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The expected content of a journal, as simple data structures.
-record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
-    static final ClusterId CLUSTER = new ClusterId(0x1122334455667788L, 0x99AABBCCDDEEFF00L);
-    static final NodeId NODE = new NodeId(7);
+public record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
+    public static final ClusterId CLUSTER = new ClusterId(0x1122334455667788L, 0x99AABBCCDDEEFF00L);
+    public static final NodeId NODE = new NodeId(7);
 
     /// One replica.
     ///
     /// @param beginsAfter the position before the log's first entry
     /// @param beginning the configuration in force there; null in a log that begins at 1
     /// @param beginningStamp log time there; 0 if entries follow
-    record Replica(
+    public record Replica(
             ReplicaRecord record,
             HardState hardState,
             LogPosition beginsAfter,
@@ -97,7 +97,7 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
     }
 
     /// Content of one record.
-    sealed interface Step {
+    public sealed interface Step {
         GroupId group();
 
         record Create(ReplicaRecord record) implements Step {
@@ -140,19 +140,19 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
         }
     }
 
-    static Model empty() {
+    public static Model empty() {
         return new Model(new TreeMap<>(), new TreeSet<>());
     }
 
-    static JournalOptions options() {
+    public static JournalOptions options() {
         return JournalOptions.of(CLUSTER, NODE).withSegments(4096, 1024);
     }
 
-    static ReplicaRecord replica(long group) {
+    public static ReplicaRecord replica(long group) {
         return replica(group, 100 + group);
     }
 
-    static ReplicaRecord replica(long group, long replica) {
+    public static ReplicaRecord replica(long group, long replica) {
         return new ReplicaRecord(
                 new GroupId(group),
                 new ReplicaId(replica),
@@ -162,11 +162,11 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
     }
 
     /// A configuration whose only voter is this replica of node 8.
-    static Configuration configuration(long replica) {
+    public static Configuration configuration(long replica) {
         return Configuration.of(List.of(new Member(new NodeId(8), new ReplicaId(replica))));
     }
 
-    static SnapshotMeta snapshot(long term, long index) {
+    public static SnapshotMeta snapshot(long term, long index) {
         return new SnapshotMeta(
                 new LogPosition(term, index),
                 1000 * index,
@@ -175,7 +175,7 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
                 Bytes.copyOf(new byte[SnapshotMeta.DIGEST_BYTES]));
     }
 
-    static Entry entry(long term, long index, String payload) {
+    public static Entry entry(long term, long index, String payload) {
         return new Entry(term, index, 1000 * index, Entry.Kind.COMMAND, Bytes.utf8(payload));
     }
 
@@ -190,7 +190,7 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
     }
 
     /// The model after one more record.
-    Model after(Step step) {
+    public Model after(Step step) {
         TreeMap<GroupId, Replica> next = new TreeMap<>(replicas);
         TreeSet<GoneReplica> nextGone = new TreeSet<>(gone);
         switch (step) {
@@ -265,7 +265,7 @@ record Model(TreeMap<GroupId, Replica> replicas, TreeSet<GoneReplica> gone) {
     }
 
     /// State that an open journal has recovered, and the entries that it returns.
-    static Model of(Journal journal) {
+    public static Model of(Journal journal) {
         Model model = new Model(new TreeMap<>(), new TreeSet<>(journal.gone()));
         for (StoredReplica stored : journal.recovered()) {
             GroupId group = stored.replica().group();

@@ -12,19 +12,19 @@ import java.util.Objects;
 import java.util.Random;
 
 /// Random steps for a few groups, one of which is written rarely.
-final class RandomSteps {
+public final class RandomSteps {
     private static final int GROUPS = 4;
 
     private final Random random;
     private long payloads;
     private long replicas = 1000;
 
-    RandomSteps(Random random) {
+    public RandomSteps(Random random) {
         this.random = random;
     }
 
     /// A random valid step.
-    Model.Step next(Model now) {
+    public Model.Step next(Model now) {
         GroupId group = new GroupId(random.nextInt(GROUPS));
         Model.Replica replica = now.replicas().get(group);
         if (replica == null) {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.StoredReplica;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.storage.snapshot.IncomingSnapshot;
+import dev.quorate.storage.snapshot.OutgoingSnapshot;
+import dev.quorate.storage.snapshot.SnapshotStore;
+import dev.quorate.storage.snapshot.SnapshotStoreTest;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Random;

@@ -1,6 +1,7 @@
 package dev.quorate.storage;
 
 import dev.quorate.fuzz.FuzzRun;
+import dev.quorate.storage.journal.StorageFuzzTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

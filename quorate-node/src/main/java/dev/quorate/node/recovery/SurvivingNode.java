@@ -9,7 +9,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.JournalReader;
-import dev.quorate.storage.StateFiles;
+import dev.quorate.storage.snapshot.StateFiles;
 import dev.quorate.types.GroupId;
 import java.nio.file.Files;
 import java.nio.file.Path;

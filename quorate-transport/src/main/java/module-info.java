@@ -17,4 +17,6 @@ module dev.quorate.transport {
     requires org.slf4j;
 
     exports dev.quorate.transport;
+    exports dev.quorate.transport.enrolment;
+    exports dev.quorate.transport.link;
 }

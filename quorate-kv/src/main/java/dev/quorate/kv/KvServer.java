@@ -10,7 +10,7 @@ import dev.quorate.kv.server.KvServerOptions;
 import dev.quorate.kv.server.ListenerRole;
 import dev.quorate.kv.server.SlowLog;
 import dev.quorate.node.Cluster;
-import dev.quorate.transport.EventLoops;
+import dev.quorate.transport.link.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -6,7 +6,7 @@ import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.check.CheckMessage.Unable;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.node.directory.NodeDirectory;
-import dev.quorate.transport.Background;
+import dev.quorate.transport.link.Background;
 import dev.quorate.types.GroupId;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.snapshot.StateFiles;
-import dev.quorate.transport.Background;
+import dev.quorate.transport.link.Background;
 import dev.quorate.types.GroupId;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.quorate.storage.snapshot.OutgoingSnapshot;
 import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.storage.snapshot.SnapshotStore;
 import dev.quorate.storage.snapshot.SnapshotUnavailable;
-import dev.quorate.transport.Background;
+import dev.quorate.transport.link.Background;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;

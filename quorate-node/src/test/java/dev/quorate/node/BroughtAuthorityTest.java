@@ -3,9 +3,9 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.node.identity.ClusterSecurity;
-import dev.quorate.transport.Enrolment;
 import dev.quorate.transport.EnrolmentRequest.Announcement;
 import dev.quorate.transport.JoinToken;
+import dev.quorate.transport.enrolment.Enrolment;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

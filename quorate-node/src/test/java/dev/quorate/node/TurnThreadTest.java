@@ -3,8 +3,8 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.transport.EventLoops;
 import dev.quorate.transport.SharedLoop;
+import dev.quorate.transport.link.EventLoops;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;

@@ -37,11 +37,11 @@ public record BulkFailure(Code code, Retry retry, String sentence) {
             this.number = number;
         }
 
-        int number() {
+        public int number() {
             return number;
         }
 
-        static @Nullable Code of(int number) {
+        public static @Nullable Code of(int number) {
             for (Code code : values()) {
                 if (code.number == number) {
                     return code;

@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.bulk.NoBulk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.Closeable;

@@ -1,5 +1,7 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.tls.Certificates;
+import dev.quorate.transport.tls.PemFile;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;

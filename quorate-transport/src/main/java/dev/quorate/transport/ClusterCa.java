@@ -1,5 +1,8 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.tls.CertificateBuilder;
+import dev.quorate.transport.tls.Certificates;
+import dev.quorate.transport.tls.PemFile;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
@@ -27,7 +30,7 @@ public final class ClusterCa {
     private static final Duration ROOT_VALIDITY = Duration.ofDays(3650);
     // start of validity before the time of issue, so that nodes with slow clocks accept a new
     // certificate
-    static final Duration CLOCK_SKEW = Duration.ofHours(1);
+    public static final Duration CLOCK_SKEW = Duration.ofHours(1);
     // position in X509Certificate.getKeyUsage
     private static final int KEY_CERT_SIGN = 5;
     private static final String KEY_FILE = "ca.key";
@@ -80,7 +83,7 @@ public final class ClusterCa {
     ///
     /// @throws IllegalArgumentException if the key is not the root's, the root may not sign
     ///   certificates, or it was created for another cluster
-    static ClusterCa of(ClusterId cluster, PrivateKey key, X509Certificate root) {
+    public static ClusterCa of(ClusterId cluster, PrivateKey key, X509Certificate root) {
         if (!Certificates.isP256(root.getPublicKey())) {
             throw new IllegalArgumentException("the key of the root is not on P-256");
         }
@@ -214,7 +217,7 @@ public final class ClusterCa {
     }
 
     /// The private key: only to be sent to other nodes that issue certificates.
-    PrivateKey key() {
+    public PrivateKey key() {
         return key;
     }
 

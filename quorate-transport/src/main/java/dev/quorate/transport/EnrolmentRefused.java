@@ -9,7 +9,7 @@ public final class EnrolmentRefused extends IOException {
 
     private final Retry retry;
 
-    EnrolmentRefused(EnrolmentReply.Refusal refusal) {
+    public EnrolmentRefused(EnrolmentReply.Refusal refusal) {
         super(refusal.sentence());
         retry = refusal.retry();
     }

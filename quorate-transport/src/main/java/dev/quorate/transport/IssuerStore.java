@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.tls.Certificates;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;

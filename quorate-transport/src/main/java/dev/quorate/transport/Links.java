@@ -1,5 +1,7 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.quic.QuicProtocol;
+import dev.quorate.transport.tcp.TcpProtocol;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;

@@ -1,6 +1,8 @@
 package dev.quorate.transport;
 
 import dev.quorate.core.BootHistory.Lineage;
+import dev.quorate.transport.failure.BindFailure;
+import dev.quorate.transport.link.SendQueue;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;
@@ -12,7 +14,7 @@ import java.util.function.Consumer;
 /// Settings of a node's links. Start from [#of]. Immutable.
 public final class LinksOptions {
     /// Limit of the bytes queued on lane 0 per peer: the largest frame and many small ones.
-    static final int URGENT_BYTES_MAX = Links.FRAME_BYTES_MAX + (1 << 20);
+    public static final int URGENT_BYTES_MAX = Links.FRAME_BYTES_MAX + (1 << 20);
 
     /// Longest build name, in bytes of UTF-8.
     static final int BUILD_BYTES_MAX = 64;
@@ -250,7 +252,7 @@ public final class LinksOptions {
     }
 
     /// Address for bulk transfers.
-    InetSocketAddress bulkBind() {
+    public InetSocketAddress bulkBind() {
         return new InetSocketAddress(bind.getAddress(), bulk.port());
     }
 

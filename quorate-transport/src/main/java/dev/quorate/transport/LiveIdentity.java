@@ -59,7 +59,7 @@ public final class LiveIdentity {
     }
 
     /// Time that a connection may stay open after its certificates became invalid.
-    Duration grace() {
+    public Duration grace() {
         return grace;
     }
 }

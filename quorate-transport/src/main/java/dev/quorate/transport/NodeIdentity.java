@@ -1,5 +1,7 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.tls.Certificates;
+import dev.quorate.transport.tls.PemFile;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +46,7 @@ public final class NodeIdentity {
 
     /// Loads the key in a directory, or generates and stores one. A certificate request is stored
     /// next to it, because the public key cannot be derived from the private one.
-    static KeyPair loadOrCreateKey(Path directory) throws IOException {
+    public static KeyPair loadOrCreateKey(Path directory) throws IOException {
         Path tls = directory.resolve(DIRECTORY);
         Path file = tls.resolve(KEY_FILE);
         Path open = tls.resolve(REQUEST_FILE);
@@ -216,11 +218,11 @@ public final class NodeIdentity {
         return roots;
     }
 
-    PrivateKey key() {
+    public PrivateKey key() {
         return key;
     }
 
-    static Bytes spkiSha256(X509Certificate certificate) {
+    public static Bytes spkiSha256(X509Certificate certificate) {
         return Certificates.spkiSha256(certificate.getPublicKey());
     }
 

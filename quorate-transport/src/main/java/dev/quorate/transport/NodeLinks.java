@@ -1,5 +1,14 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.bulk.Bulk;
+import dev.quorate.transport.bulk.LinkProtocol;
+import dev.quorate.transport.link.Background;
+import dev.quorate.transport.link.Dialler;
+import dev.quorate.transport.link.EventLoops;
+import dev.quorate.transport.link.Hello;
+import dev.quorate.transport.link.LinkContext;
+import dev.quorate.transport.link.PeerLinks;
+import dev.quorate.transport.link.PeerListener;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;

@@ -19,7 +19,7 @@ public record PeerDiscovery(HostNames names, List<InetSocketAddress> seeds) {
     }
 
     /// Resolves an address; empty if its name is unknown. Blocks if the address has a host name.
-    List<InetSocketAddress> lookUp(InetSocketAddress place) {
+    public List<InetSocketAddress> lookUp(InetSocketAddress place) {
         if (!place.isUnresolved()) {
             return List.of(place);
         }

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 public final class SharedLoop extends SingleThreadIoEventLoop {
     private final Queue<Runnable> afterReading = new ConcurrentLinkedQueue<>();
 
-    SharedLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
+    public SharedLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
         super(group, executor, handlers);
     }
 

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.transport.TestCluster.Node;
 import dev.quorate.transport.TestCluster.Recorder;
+import dev.quorate.transport.link.Breaker;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.net.InetSocketAddress;

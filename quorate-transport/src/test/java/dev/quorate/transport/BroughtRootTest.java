@@ -5,6 +5,9 @@ import static dev.quorate.transport.TestCluster.N2;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.transport.tls.Certificates;
+import dev.quorate.transport.tls.LeafSigner;
+import dev.quorate.transport.tls.PeerTrust;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.quic.QuicCarrier;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -19,11 +19,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster on loopback: an authority, identities, pinned keys, and nodes that record events.
-final class TestCluster implements AutoCloseable {
-    static final NodeId N1 = new NodeId(1);
-    static final NodeId N2 = new NodeId(2);
-    static final NodeId N3 = new NodeId(3);
-    static final Duration DAY = Duration.ofDays(1);
+public final class TestCluster implements AutoCloseable {
+    public static final NodeId N1 = new NodeId(1);
+    public static final NodeId N2 = new NodeId(2);
+    public static final NodeId N3 = new NodeId(3);
+    public static final Duration DAY = Duration.ofDays(1);
 
     /// Protocol of the links.
     enum Kind {
@@ -31,9 +31,9 @@ final class TestCluster implements AutoCloseable {
         TCP
     }
 
-    final ClusterId id;
-    final ClusterCa ca;
-    final Map<NodeId, Bytes> pins = new ConcurrentHashMap<>();
+    public final ClusterId id;
+    public final ClusterCa ca;
+    public final Map<NodeId, Bytes> pins = new ConcurrentHashMap<>();
 
     /// Removed nodes with the reason.
     final Map<NodeId, String> removed = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class TestCluster implements AutoCloseable {
     private final List<Node> nodes = new ArrayList<>();
     private final Kind kind;
 
-    TestCluster() {
+    public TestCluster() {
         this(Kind.QUIC);
     }
 
@@ -63,7 +63,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// A node's identity; created, and its key pinned, at the first call.
-    NodeIdentity identity(NodeId node) {
+    public NodeIdentity identity(NodeId node) {
         return identities.computeIfAbsent(
                 node,
                 unknown -> {
@@ -144,7 +144,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Complete frames, one per text.
-    static ByteBuffer frames(String... texts) {
+    public static ByteBuffer frames(String... texts) {
         List<byte[]> contents = new ArrayList<>();
         for (String text : texts) {
             contents.add(Bytes.utf8(text).toByteArray());

@@ -1,6 +1,7 @@
 package dev.quorate.transport;
 
 import dev.quorate.fuzz.FuzzRun;
+import dev.quorate.transport.bulk.TransportFuzzTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -30,7 +30,7 @@ import dev.quorate.transport.IssuerStore;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.transport.LiveIdentity;
 import dev.quorate.transport.NodeIdentity;
-import dev.quorate.transport.Registrar;
+import dev.quorate.transport.enrolment.Registrar;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.security.cert.X509Certificate;

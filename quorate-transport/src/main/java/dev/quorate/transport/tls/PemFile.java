@@ -1,0 +1,149 @@
+package dev.quorate.transport.tls;
+
+import dev.quorate.types.UserText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+
+/// Reads and writes PEM (RFC 7468): labelled objects in DER.
+public final class PemFile {
+    /// Longest file that is read; keys and certificates are much shorter.
+    public static final int FILE_BYTES_MAX = 64 << 10;
+
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String END = "-----END ";
+    private static final String DASHES = "-----";
+
+    private PemFile() {}
+
+    /// Encodes one object.
+    public static String encode(String label, byte[] der) {
+        String body =
+                Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII))
+                        .encodeToString(der);
+        return BEGIN + label + DASHES + "\n" + body + "\n" + END + label + DASHES + "\n";
+    }
+
+    /// Decodes all objects with this label, in their order.
+    ///
+    /// @throws IllegalArgumentException if an object has no end or is not Base64
+    public static List<byte[]> decode(String label, String text) {
+        String begin = BEGIN + label + DASHES;
+        String end = END + label + DASHES;
+        List<byte[]> found = new ArrayList<>();
+        int at = text.indexOf(begin);
+        while (at >= 0) {
+            int from = at + begin.length();
+            int to = text.indexOf(end, from);
+            if (to < 0) {
+                throw new IllegalArgumentException("'" + begin + "' has no end");
+            }
+            String body = text.substring(from, to).replaceAll("\\s", "");
+            found.add(Base64.getDecoder().decode(body));
+            at = text.indexOf(begin, to);
+        }
+        return found;
+    }
+
+    /// Reads a file as text.
+    ///
+    /// @throws IOException if it is missing, unreadable or too long; the message gives the reason
+    public static String read(Path file) throws IOException {
+        try {
+            long length = Files.size(file);
+            if (length > FILE_BYTES_MAX) {
+                throw new IOException(
+                        file + " has " + length + " bytes: too long for a key or certificate");
+            }
+            return text(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + " does not exist", e);
+        }
+    }
+
+    /// The text around the objects may have any encoding.
+    private static String text(byte[] file) {
+        try {
+            return UserText.decode(file);
+        } catch (IllegalArgumentException e) {
+            return new String(file, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /// Reads a file with a private key.
+    ///
+    /// @throws IOException as [#read], and if other users may read the file
+    static String readSecret(Path file) throws IOException {
+        if (Files.exists(file) && posix(file)) {
+            Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
+            if (rights.contains(PosixFilePermission.GROUP_READ)
+                    || rights.contains(PosixFilePermission.OTHERS_READ)) {
+                throw new IOException(
+                        file
+                                + " may be read by others ("
+                                + PosixFilePermissions.toString(rights)
+                                + "): replace the key, or run chmod 600 on the file");
+            }
+        }
+        return read(file);
+    }
+
+    /// Replaces a file atomically and durably; all users may read it.
+    public static void write(Path file, String text) throws IOException {
+        replace(file, text, "rw-r--r--");
+    }
+
+    /// Replaces a file atomically and durably; only its owner may read it.
+    public static void writeSecret(Path file, String text) throws IOException {
+        replace(file, text, "rw-------");
+    }
+
+    private static void replace(Path file, String text, String rights) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null) {
+            throw new IOException(file + " is not a file");
+        }
+        Files.createDirectories(directory);
+        Path next = directory.resolve(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        FileAttribute<?>[] attributes =
+                posix(directory)
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(
+                                    PosixFilePermissions.fromString(rights))
+                        }
+                        : new FileAttribute<?>[0];
+        Set<StandardOpenOption> options =
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (FileChannel channel = FileChannel.open(next, options, attributes)) {
+            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        if (posix(directory)) {
+            try (FileChannel entry = FileChannel.open(directory, StandardOpenOption.READ)) {
+                entry.force(true);
+            }
+        }
+    }
+
+    private static boolean posix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+}

@@ -12,6 +12,7 @@ import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.peer.Addresses;
 import dev.quorate.transport.Certified;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.IssuerStore;

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.service.WatchRequest;

@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.node.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -5,6 +5,7 @@ import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.GroupId;

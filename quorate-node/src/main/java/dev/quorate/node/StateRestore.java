@@ -13,6 +13,7 @@ import dev.quorate.metadata.rules.RestoreRules;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.WholeState.Failed;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;

@@ -5,6 +5,7 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.ClusterVersion;

@@ -13,6 +13,7 @@ import dev.quorate.node.Lifecycle.Restarting;
 import dev.quorate.node.Lifecycle.Starting;
 import dev.quorate.node.Lifecycle.Stopped;
 import dev.quorate.node.Lifecycle.Stopping;
+import dev.quorate.node.supervision.Health;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.node.snapshot.SnapshotTransfer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
@@ -12,14 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Snapshots between nodes of one process; transfers can be made to break.
-final class LocalTransfers {
+public final class LocalTransfers {
     private final Map<NodeId, SnapshotTransfer.Server> servers = new ConcurrentHashMap<>();
     private final AtomicInteger begun = new AtomicInteger();
     private final AtomicLong carriedBytes = new AtomicLong();
     private volatile long breakAfterBytes = Long.MAX_VALUE;
 
     /// The transfers of one node.
-    SnapshotTransfer of(NodeId self) {
+    public SnapshotTransfer of(NodeId self) {
         return new SnapshotTransfer() {
             @Override
             public Running fetch(NodeId from, Bytes request, long offset, Sink sink) {
@@ -36,22 +37,22 @@ final class LocalTransfers {
     }
 
     /// From now on each transfer breaks after so many bytes.
-    void breakAfter(long bytes) {
+    public void breakAfter(long bytes) {
         breakAfterBytes = bytes;
     }
 
     /// A node serves nobody any more.
-    void leave(NodeId node) {
+    public void leave(NodeId node) {
         servers.remove(node);
     }
 
     /// How many transfers were begun.
-    int begun() {
+    public int begun() {
         return begun.get();
     }
 
     /// How many bytes were carried by all of them.
-    long carriedBytes() {
+    public long carriedBytes() {
         return carriedBytes.get();
     }
 

@@ -11,6 +11,8 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.lane.MetadataWorker;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.node.directory.MetadataFile;
+import dev.quorate.node.runtime.Lane;
+import dev.quorate.node.runtime.LaneLogger;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /// Registers in memory: `k=v` writes and answers what was there, `k+` counts and answers the sum,
 /// `k` reads, `!` throws. Nothing is durable, so a restart replays the whole log.
-class Registers implements StateMachine {
+public class Registers implements StateMachine {
     private static final String RESULTS = "results/";
 
     private final TreeMap<String, String> values = new TreeMap<>();

@@ -12,6 +12,8 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.SecurityRefused;
 import dev.quorate.node.identity.SecurityReport;
+import dev.quorate.node.peer.Addresses;
+import dev.quorate.node.runtime.Threads;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.EnrolmentReply;

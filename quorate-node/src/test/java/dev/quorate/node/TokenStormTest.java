@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.SecurityReport;
+import dev.quorate.node.runtime.Threads;
 import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.EnrolmentRequest.Announcement;
 import dev.quorate.transport.JoinToken;

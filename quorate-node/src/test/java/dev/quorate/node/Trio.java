@@ -9,6 +9,9 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.peer.Network;
+import dev.quorate.node.snapshot.BulkTransfer;
+import dev.quorate.node.snapshot.SnapshotTransfer;
 import dev.quorate.transport.HostNames;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -32,7 +35,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /// Three nodes, or more, in one process over real links and real files, with [DurableRegisters].
-final class Trio implements AutoCloseable {
+public final class Trio implements AutoCloseable {
     static final int GROUPS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern LISTEN = Pattern.compile("(?s)(\\[links].*?listen = \")[^\"]*");
@@ -271,7 +274,7 @@ final class Trio implements AutoCloseable {
                 .orElse(0);
     }
 
-    static ConditionFactory patiently() {
+    public static ConditionFactory patiently() {
         return Awaitility.await()
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)

@@ -1,0 +1,128 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.core.NodeEffect.ForStateMachine;
+import dev.quorate.lane.CheckResources;
+import dev.quorate.lane.Completions;
+import dev.quorate.lane.LaneLog;
+import dev.quorate.lane.LaneWorker;
+import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateMachineWorker;
+import dev.quorate.lane.StateStore;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// The lanes that own the state machines. A group stays on the same lane.
+public final class ApplyLanes {
+    private final List<StateMachineWorker> workers = new ArrayList<>();
+    private final List<Lane<ForStateMachine>> lanes = new ArrayList<>();
+
+    private final Map<GroupId, Long> workedNanos = new ConcurrentHashMap<>();
+
+    private final StoredSizes sizes;
+
+    private final StateMachineFactory factory;
+
+    private ApplyLanes(StateMachineFactory factory, StoredSizes sizes) {
+        this.factory = factory;
+        this.sizes = sizes;
+    }
+
+    /// Starts the lanes.
+    ///
+    /// @param flushEvery interval at which applied commands are made durable
+    public static ApplyLanes start(
+            StateMachineFactory factory,
+            SnapshotExchange snapshots,
+            StateStore states,
+            CheckResources checks,
+            int lanes,
+            Duration flushEvery,
+            Completions completions) {
+        ApplyLanes all = new ApplyLanes(factory, new StoredSizes(factory, lanes));
+        LaneLog log = LaneLogger.of(StateMachineWorker.class);
+        long everyNanos = flushEvery.toNanos();
+        // nodes that start together should not flush together
+        long firstNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(everyNanos);
+        for (int i = 0; i < lanes; i++) {
+            StateMachineWorker worker =
+                    new StateMachineWorker(
+                            factory,
+                            snapshots,
+                            states,
+                            checks,
+                            completions,
+                            log,
+                            everyNanos,
+                            firstNanos);
+            all.workers.add(worker);
+            all.lanes.add(Lane.start("quorate-apply-" + i, all.measured(worker, i), () -> {}));
+        }
+        return all;
+    }
+
+    /// Measures for which group the worker works, and how much its groups store.
+    private LaneWorker<ForStateMachine> measured(StateMachineWorker worker, int lane) {
+        return new LaneWorker<>() {
+            @Override
+            public long process(Moment now, Queue<ForStateMachine> queue) {
+                ForStateMachine next = queue.peek();
+                long waitNanos = worker.process(now, queue);
+                if (next != null) {
+                    workedNanos.merge(next.group(), System.nanoTime() - now.nanos(), Long::sum);
+                }
+                sizes.measure(lane);
+                return waitNanos;
+            }
+
+            @Override
+            public void close(Moment now) {
+                worker.close(now);
+            }
+        };
+    }
+
+    /// Sizes of the data that the machines store. Any thread.
+    StoredSizes sizes() {
+        return sizes;
+    }
+
+    /// How long the state machine of each group has worked. Any thread.
+    Map<GroupId, Long> workedNanos() {
+        return workedNanos;
+    }
+
+    /// Why the machines can never give vShards away; empty if they may. Any thread.
+    public String whyNotMovable() {
+        return workers.stream().anyMatch(StateMachineWorker::hasUnshardedMachine)
+                ? "the state machine does not implement ShardedStateMachine"
+                : factory.whyNotMovable();
+    }
+
+    /// Queues an effect on its group's lane.
+    void submit(ForStateMachine effect) {
+        lanes.get((int) (effect.group().value() % lanes.size())).submit(effect);
+    }
+
+    /// Why the machines cannot be flushed; empty if they can. Any thread.
+    public String trouble() {
+        return workers.stream()
+                .map(LaneWorker::trouble)
+                .filter(why -> !why.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /// Executes the queued effects, flushes and closes all machines, and returns afterwards.
+    public void close() {
+        lanes.forEach(Lane::stop);
+        lanes.forEach(Lane::join);
+    }
+}

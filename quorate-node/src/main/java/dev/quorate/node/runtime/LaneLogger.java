@@ -1,0 +1,28 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.lane.LaneLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The log of a lane's worker, under the name of its class.
+public record LaneLogger(Logger log) implements LaneLog {
+    public static LaneLogger of(Class<?> worker) {
+        return new LaneLogger(LoggerFactory.getLogger(worker));
+    }
+
+    @Override
+    public void info(String event) {
+        log.info("{}", event);
+    }
+
+    @Override
+    public void warn(String event, @Nullable Throwable cause) {
+        log.warn("{}", event, cause);
+    }
+
+    @Override
+    public void error(String event, @Nullable Throwable cause) {
+        log.error("{}", event, cause);
+    }
+}

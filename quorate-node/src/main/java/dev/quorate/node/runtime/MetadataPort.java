@@ -1,0 +1,240 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeBoot;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.coordination.CoordinatorLoop;
+import dev.quorate.node.coordination.Observed;
+import dev.quorate.node.identity.GroupZero;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Access to group 0 for threads other than the reactor's: read the newest view, propose entries,
+/// wait for them. Thread-safe.
+public final class MetadataPort implements GroupZero, Observed.Changes, CoordinatorLoop.Owner {
+    private static final Duration PROPOSAL = Duration.ofSeconds(10);
+
+    /// Time to wait for a leader of group 0; as long as operators wait for a command.
+    private static final Duration LEADERLESS = Duration.ofSeconds(25);
+
+    private final ViewTracker tracker;
+    private final Object changed = new Object();
+    private volatile MetadataView view = MetadataView.EMPTY;
+    private volatile @Nullable RequestGateway gateway;
+    private volatile boolean current;
+    private long changes;
+    private boolean isClosed;
+    private volatile @Nullable CoordinatorLoop coordinator;
+
+    public MetadataPort(ViewTracker tracker) {
+        this.tracker = tracker;
+    }
+
+    /// Sets the gateway for proposals and confirmations.
+    public void open(RequestGateway to) {
+        gateway = to;
+    }
+
+    @Override
+    public CoordinatorLoop coordinator(NodeBoot self) {
+        synchronized (changed) {
+            CoordinatorLoop loop = coordinator;
+            if (loop == null) {
+                loop = new CoordinatorLoop(this, self);
+                coordinator = loop;
+            }
+            return loop;
+        }
+    }
+
+    /// Ends all calls, holdings and subscriptions, because the node stops or has failed.
+    public void close(NodeBoot self, String why) {
+        coordinator(self).stop(why);
+        synchronized (changed) {
+            isClosed = true;
+            changed.notifyAll();
+        }
+    }
+
+    /// Replaces the view and wakes waiting threads; does not block.
+    public void update(MetadataView next) {
+        synchronized (changed) {
+            view = next;
+            changes++;
+            changed.notifyAll();
+        }
+        CoordinatorLoop loop = coordinator;
+        if (loop != null) {
+            loop.viewChanged();
+        }
+    }
+
+    /// Wakes threads that wait for a change of the node's view of the cluster; does not block.
+    public void viewChanged() {
+        synchronized (changed) {
+            changes++;
+            changed.notifyAll();
+        }
+    }
+
+    @Override
+    public long await(long seen) throws InterruptedException {
+        synchronized (changed) {
+            while (changes <= seen) {
+                if (isClosed) {
+                    throw new InterruptedException("this node has stopped");
+                }
+                changed.wait();
+            }
+            return changes;
+        }
+    }
+
+    @Override
+    public MetadataView view() {
+        return view;
+    }
+
+    @Override
+    public @Nullable MetadataView confirmed(Duration limit) {
+        if (read(limit) < 0) {
+            return null;
+        }
+        // the reactor publishes views before it answers requests
+        current = true;
+        return view;
+    }
+
+    @Override
+    public boolean confirmOwnReplica(Duration limit) {
+        long committed = read(limit);
+        return committed >= 0 && view.index() >= committed;
+    }
+
+    /// The index at which group 0 answers a read; -1 if it does not.
+    private long read(Duration limit) {
+        RequestGateway open = gateway;
+        if (open == null) {
+            return -1;
+        }
+        Outcome outcome =
+                await(
+                        open.ask(
+                                GroupId.METADATA,
+                                Bytes.EMPTY,
+                                ReadLevel.LINEARIZABLE,
+                                limit,
+                                Reach.HERE),
+                        limit.multipliedBy(2));
+        return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return current;
+    }
+
+    @Override
+    public long nowMicros() {
+        RequestGateway open = gateway;
+        return scheduler().wallMicros() + (open == null ? 0 : open.clockCorrectionMicros());
+    }
+
+    @Override
+    public boolean leads() {
+        ClusterView seen = tracker.view();
+        ClusterView.Group metadata = seen.group(GroupId.METADATA);
+        return metadata != null && seen.self().equals(metadata.leader());
+    }
+
+    @Override
+    public boolean linked(NodeId node) {
+        ClusterView.Node seen = tracker.view().node(node);
+        return seen != null && seen.linkUp();
+    }
+
+    @Override
+    public Outcome propose(MetadataEntry entry) {
+        return untilLed(() -> proposeOnce(entry), LEADERLESS, scheduler());
+    }
+
+    /// Repeats a proposal while group 0 has no leader, which had no effect. A single request is
+    /// refused after half a second, and an election may take longer.
+    static Outcome untilLed(Supplier<Outcome> proposal, Duration limit, Scheduler scheduler) {
+        long untilNanos = scheduler.nanos() + limit.toNanos();
+        Outcome outcome = proposal.get();
+        while (outcome instanceof Outcome.Rejected refused
+                && refused.code() == Outcome.Code.NO_LEADER
+                && scheduler.nanos() - untilNanos < 0) {
+            outcome = proposal.get();
+        }
+        return outcome;
+    }
+
+    private Outcome proposeOnce(MetadataEntry entry) {
+        return await(submit(MetadataCodec.encode(entry), PROPOSAL), PROPOSAL.multipliedBy(2));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(Bytes entry, Duration limit) {
+        RequestGateway open = gateway;
+        return open == null
+                ? CompletableFuture.completedFuture(refuse("this node is starting"))
+                : open.submit(GroupId.METADATA, entry, limit, Reach.FORWARD);
+    }
+
+    private Scheduler scheduler() {
+        RequestGateway open = gateway;
+        return open == null ? Scheduler.system() : open.scheduler();
+    }
+
+    private Outcome await(CompletableFuture<Outcome> reply, Duration limit) {
+        try {
+            return scheduler().get(reply, limit);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Unknown("the calling thread was interrupted");
+        } catch (ExecutionException | TimeoutException e) {
+            return new Outcome.Unknown("group 0 did not answer: " + e);
+        }
+    }
+
+    @Override
+    public MetadataView await(long index, Duration limit) {
+        long untilNanos = System.nanoTime() + limit.toNanos();
+        synchronized (changed) {
+            while (view.index() < index && !isClosed) {
+                long millis = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
+                if (millis <= 0) {
+                    break;
+                }
+                try {
+                    changed.wait(millis);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    break;
+                }
+            }
+            return view;
+        }
+    }
+
+    private static Outcome refuse(String sentence) {
+        return new Outcome.Rejected(
+                Outcome.Code.STOPPING, Outcome.Retry.LATER, /* leader= */ null, sentence);
+    }
+}

@@ -1,0 +1,163 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Outcome.Rejected;
+import dev.quorate.api.Outcome.Retry;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WriteTimes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerCodec;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Entry point for requests: checks them, assigns ids, and refuses at once what cannot be accepted.
+///
+/// A caller that cancels its future, or lets it time out, cancels the request: the cluster stops
+/// working on it where it can. Thread-safe.
+public final class RequestGateway {
+    private static final Duration DEADLINE_MAX = Duration.ofHours(1);
+
+    private final RequestQueue reactor;
+    private final AtomicLong lastRequestId;
+    private final Supplier<String> closed;
+    private final Executor callbacks;
+
+    /// A gateway to a running reactor.
+    ///
+    /// @param lastRequestId ids count up from here; two starts of a node must not share ids, or a
+    ///   late answer from a peer could be matched to another request
+    /// @param closed why requests are refused; empty while they are accepted
+    public RequestGateway(RequestQueue reactor, long lastRequestId, Supplier<String> closed) {
+        this(reactor, new AtomicLong(lastRequestId), closed, Runnable::run);
+    }
+
+    private RequestGateway(
+            RequestQueue reactor,
+            AtomicLong lastRequestId,
+            Supplier<String> closed,
+            Executor callbacks) {
+        this.reactor = reactor;
+        this.lastRequestId = lastRequestId;
+        this.closed = closed;
+        this.callbacks = callbacks;
+    }
+
+    /// The same gateway, with futures that complete on `executor`. Those of the first one complete
+    /// on the reactor thread, which must never block.
+    public RequestGateway completingOn(Executor executor) {
+        return new RequestGateway(reactor, lastRequestId, closed, executor);
+    }
+
+    /// Offset from this node's wall clock to the cluster's time.
+    long clockCorrectionMicros() {
+        return reactor.clockCorrectionMicros();
+    }
+
+    public Scheduler scheduler() {
+        return reactor.scheduler();
+    }
+
+    /// Whether requests are accepted at all.
+    public boolean isOpen() {
+        return closed.get().isEmpty();
+    }
+
+    public CompletableFuture<Outcome> submit(
+            GroupId group, Bytes command, Duration deadline, Reach reach) {
+        return submit(group, command, deadline, reach, /* times= */ null);
+    }
+
+    /// @param times see [dev.quorate.node.Shards#submit]; null for none
+    public CompletableFuture<Outcome> submit(
+            GroupId group,
+            Bytes command,
+            Duration deadline,
+            Reach reach,
+            @Nullable Consumer<WriteTimes> times) {
+        long id = lastRequestId.incrementAndGet();
+        return enter(
+                id,
+                new NodeInput.Write(id, group, command, nanos(deadline), reach),
+                command,
+                times);
+    }
+
+    /// Replicates a write that is applied once even if it is sent repeatedly: the payload is an
+    /// encoded [dev.quorate.session.SessionCommand].
+    public CompletableFuture<Outcome> submitOnce(
+            GroupId group, Bytes payload, Duration deadline, Reach reach) {
+        long id = lastRequestId.incrementAndGet();
+        return enter(
+                id,
+                new NodeInput.SessionWrite(id, group, payload, nanos(deadline), reach),
+                payload);
+    }
+
+    /// Transfers the leadership of a group that this node leads.
+    ///
+    /// @param target the new leader; null for the most suitable follower
+    public CompletableFuture<Outcome> transfer(
+            GroupId group, @Nullable NodeId target, Duration deadline) {
+        long id = lastRequestId.incrementAndGet();
+        return enter(id, new NodeInput.Transfer(id, group, target, nanos(deadline)), Bytes.EMPTY);
+    }
+
+    public CompletableFuture<Outcome> ask(
+            GroupId group, Bytes query, ReadLevel level, Duration deadline, Reach reach) {
+        long id = lastRequestId.incrementAndGet();
+        return enter(
+                id, new NodeInput.Read(id, group, query, level, nanos(deadline), reach), query);
+    }
+
+    /// A refusal as a completed future.
+    public static CompletableFuture<Outcome> refuse(Code code, Retry retry, String sentence) {
+        return CompletableFuture.completedFuture(new Rejected(code, retry, null, sentence));
+    }
+
+    private CompletableFuture<Outcome> enter(long id, NodeInput input, Bytes payload) {
+        return enter(id, input, payload, /* times= */ null);
+    }
+
+    private CompletableFuture<Outcome> enter(
+            long id, NodeInput input, Bytes payload, @Nullable Consumer<WriteTimes> times) {
+        String why = closed.get();
+        if (!why.isEmpty()) {
+            return refuse(Code.STOPPING, Retry.LATER, why);
+        }
+        if (payload.length() > PeerCodec.PAYLOAD_BYTES_MAX) {
+            return refuse(
+                    Code.INVALID,
+                    Retry.NEVER,
+                    "the request has %d bytes; the maximum is %d"
+                            .formatted(payload.length(), PeerCodec.PAYLOAD_BYTES_MAX));
+        }
+        CompletableFuture<Outcome> reply = new CompletableFuture<>();
+        if (!reactor.offer(
+                new ClientRequest(id, input, reply, callbacks, scheduler().nanos(), times))) {
+            return refuse(Code.OVERLOADED, Retry.LATER, "this node's request queue is full");
+        }
+        var _ =
+                reply.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        reactor.cancel(id);
+                    }
+                });
+        return reply;
+    }
+
+    private long nanos(Duration deadline) {
+        Duration wait = deadline.compareTo(DEADLINE_MAX) > 0 ? DEADLINE_MAX : deadline;
+        return scheduler().nanos() + wait.toNanos();
+    }
+}

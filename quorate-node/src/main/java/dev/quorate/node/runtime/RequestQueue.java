@@ -1,0 +1,22 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.node.Scheduler;
+
+/// The way of clients' requests to the node core. Thread-safe.
+public interface RequestQueue {
+    /// Queues a request.
+    ///
+    /// @return false if the queue is full
+    boolean offer(ClientRequest request);
+
+    /// Cancels a request for which its client no longer waits.
+    void cancel(long requestId);
+
+    /// Offset from this node's wall clock to the cluster's time.
+    long clockCorrectionMicros();
+
+    /// The scheduler whose clock measures the deadlines of requests.
+    default Scheduler scheduler() {
+        return Scheduler.system();
+    }
+}

@@ -1,0 +1,46 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.node.Scheduler;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The clocks and threads of this process.
+public enum SystemScheduler implements Scheduler {
+    INSTANCE;
+
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMicros() {
+        return Reactor.now().wallMicros();
+    }
+
+    @Override
+    public long randomId() {
+        return new SecureRandom().nextLong() >>> 1;
+    }
+
+    @Override
+    public void after(long delayNanos, Runnable action) {
+        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Callbacks.VIRTUAL)
+                .execute(action);
+    }
+
+    @Override
+    public <T> T get(CompletableFuture<T> future, Duration limit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public <T> T join(CompletableFuture<T> future) {
+        return future.join();
+    }
+}

@@ -1,0 +1,64 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.transport.BulkLinks;
+import dev.quorate.transport.LinkStats;
+import dev.quorate.transport.Links;
+import dev.quorate.types.JournalPosition;
+import dev.quorate.types.NodeId;
+import dev.quorate.wire.FeatureSet;
+import dev.quorate.wire.PeerCodec;
+import dev.quorate.wire.PeerMessage;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Links that end in a list.
+final class ListedLinks implements Links {
+    final List<PeerMessage> said = new ArrayList<>();
+    boolean full;
+
+    @Override
+    public boolean send(NodeId to, int lane, ByteBuffer frames) {
+        if (full) {
+            return false;
+        }
+        while (frames.hasRemaining()) {
+            int bytes = frames.order(ByteOrder.LITTLE_ENDIAN).getInt();
+            said.add(PeerCodec.decode(frames.slice(frames.position(), bytes)));
+            frames.position(frames.position() + bytes);
+        }
+        return true;
+    }
+
+    @Override
+    public void peers(Map<NodeId, InetSocketAddress> addresses) {}
+
+    @Override
+    public void journalReached(JournalPosition journal) {}
+
+    @Override
+    public FeatureSet features(NodeId peer) {
+        return FeatureSet.OURS;
+    }
+
+    @Override
+    public List<LinkStats> stats() {
+        return List.of();
+    }
+
+    @Override
+    public BulkLinks bulk() {
+        return BulkLinks.NONE;
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return InetSocketAddress.createUnresolved("none", 0);
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.server.KvServerOptions;
+import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.storage.SystemError;

@@ -8,7 +8,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
-import dev.quorate.kv.server.ListenerRole;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Shards;

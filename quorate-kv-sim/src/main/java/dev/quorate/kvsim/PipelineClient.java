@@ -1,6 +1,6 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.server.ListenerRole;
+import dev.quorate.kv.route.ListenerRole;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kv.client.ClientRegistry;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
-import dev.quorate.kv.server.ClientRegistry;
-import dev.quorate.kv.server.CommandDispatcher;
-import dev.quorate.kv.server.KvServerOptions;
-import dev.quorate.kv.server.ListenerRole;
 import dev.quorate.node.Cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,6 +1,6 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.server.ListenerRole;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;

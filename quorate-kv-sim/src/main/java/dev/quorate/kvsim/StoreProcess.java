@@ -1,8 +1,8 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeInput;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
-import dev.quorate.kv.server.ListenerRole;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.sim.SimCluster;

@@ -1,14 +1,14 @@
 package dev.quorate.kv;
 
+import dev.quorate.kv.client.ClientRegistry;
+import dev.quorate.kv.client.KvCounters;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.SlowLog;
 import dev.quorate.kv.engine.FileDescriptors;
+import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.AcceptGate;
 import dev.quorate.kv.server.ClientInitializer;
-import dev.quorate.kv.server.ClientRegistry;
-import dev.quorate.kv.server.CommandDispatcher;
-import dev.quorate.kv.server.KvCounters;
-import dev.quorate.kv.server.KvServerOptions;
-import dev.quorate.kv.server.ListenerRole;
-import dev.quorate.kv.server.SlowLog;
 import dev.quorate.node.Cluster;
 import dev.quorate.transport.link.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,6 +1,11 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.LiveCounters;
+import dev.quorate.kv.client.TlsFiles;
+import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,15 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientMemory;
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.LiveCounters;
+import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
+import dev.quorate.kv.route.Plan;
 import dev.quorate.node.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,6 +1,9 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.route.Plan;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,9 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientMemory;
+import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.kv.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,7 +1,12 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientMemory;
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
+import dev.quorate.kv.route.Plan;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import io.netty.buffer.ByteBuf;

@@ -1,6 +1,13 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.LiveCounters;
+import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.route.PartialAnswers;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardOrder;
+import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientMemory;
+import dev.quorate.kv.handler.CommandDispatcher;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.Future;

@@ -1,10 +1,13 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Limits;

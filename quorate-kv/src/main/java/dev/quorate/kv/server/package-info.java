@@ -2,7 +2,7 @@
 /// in Redis's formats.
 ///
 /// Start with [dev.quorate.kv.server.Connection], which serves one client, and
-/// [dev.quorate.kv.server.CommandTable], which lists the supported commands. Depends on `node`,
+/// [dev.quorate.kv.handler.CommandTable], which lists the supported commands. Depends on `node`,
 /// `kv.command`, `kv.resp` and Netty.
 @NullMarked
 package dev.quorate.kv.server;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Translates requests with keys, of clients and of scripts, into writes and queries.
 ///
 /// Scripts are executed by every replica, so a change of the translation must depend on the
-/// [Semantics] of the entry.
+/// [dev.quorate.kv.keyspace.Semantics] of the entry.
 public final class DataRequests {
     /// The commands that groups execute.
     public static final List<CommandSpec> COMMANDS = CommandCatalog.STORE.all();

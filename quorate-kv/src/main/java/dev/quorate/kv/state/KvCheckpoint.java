@@ -4,6 +4,8 @@ import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.SnapshotWriter;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.transfer.SnapshotRows;
 
 /// The rows of a group at one moment. Keeps a view of the engine open until it is closed.
 final class KvCheckpoint implements Checkpoint {

@@ -16,6 +16,20 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.kv.keyspace.Generations;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.keyspace.Semantics;
+import dev.quorate.kv.keyspace.Status;
+import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.transfer.ChangeRecording;
+import dev.quorate.kv.transfer.KeyCopy;
+import dev.quorate.kv.transfer.KeyExport;
+import dev.quorate.kv.transfer.ShardRows;
+import dev.quorate.kv.transfer.SnapshotRows;
+import dev.quorate.kv.transfer.StateFile;
 import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -32,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// depend on how entries are split into batches.
 public final class KvStateMachine implements ShardedStateMachine {
     /// Most expired keys that one entry removes; later entries remove the rest.
-    static final int SWEEP_MAX = 1_000;
+    public static final int SWEEP_MAX = 1_000;
 
     private final EngineReference engineReference;
     private final Engine engine;

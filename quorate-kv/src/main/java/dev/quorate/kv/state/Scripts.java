@@ -2,6 +2,10 @@ package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Semantics;
+import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A Redis client that returns replies as text, with the type marker of the protocol.
-final class Client implements AutoCloseable {
+public final class Client implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    Client(InetSocketAddress address) throws IOException {
+    public Client(InetSocketAddress address) throws IOException {
         socket = new Socket();
         socket.setSoTimeout(20_000);
         socket.connect(address, 5_000);
@@ -31,27 +31,27 @@ final class Client implements AutoCloseable {
     }
 
     /// Sends a command, given with spaces between its arguments, and reads the reply.
-    String call(String line) throws IOException {
+    public String call(String line) throws IOException {
         send(line);
         return read();
     }
 
     /// Sends a command whose arguments may contain spaces, and reads the reply.
-    String callWith(String... arguments) throws IOException {
+    public String callWith(String... arguments) throws IOException {
         raw(encode(arguments));
         return read();
     }
 
-    void send(String line) throws IOException {
+    public void send(String line) throws IOException {
         raw(encode(line.split(" ", -1)));
     }
 
     /// Closes the sending side only, as `nc` does at the end of its input.
-    void endOutput() throws IOException {
+    public void endOutput() throws IOException {
         socket.shutdownOutput();
     }
 
-    static String encode(String... arguments) {
+    public static String encode(String... arguments) {
         StringBuilder out = new StringBuilder("*" + arguments.length + "\r\n");
         for (String argument : arguments) {
             out.append('$')
@@ -63,13 +63,13 @@ final class Client implements AutoCloseable {
         return out.toString();
     }
 
-    void raw(String bytes) throws IOException {
+    public void raw(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
         socket.getOutputStream().flush();
     }
 
     /// The next reply: bulk strings without, other types with their marker.
-    String read() throws IOException {
+    public String read() throws IOException {
         String line = line();
         String rest = line.substring(1);
         return switch (line.charAt(0)) {
@@ -83,7 +83,7 @@ final class Client implements AutoCloseable {
     }
 
     /// Whether the server has closed the connection.
-    boolean ended() throws IOException {
+    public boolean ended() throws IOException {
         return in.read() < 0;
     }
 

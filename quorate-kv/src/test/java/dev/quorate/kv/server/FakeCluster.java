@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of three nodes with state machines for this node only, which run on one thread. Tests
 /// can delay or replace the outcomes.
-final class FakeCluster implements Cluster, Shards, AutoCloseable {
+public final class FakeCluster implements Cluster, Shards, AutoCloseable {
     private volatile int version = ClusterVersion.LATEST;
     static final NodeId SELF = new NodeId(1);
-    static final NodeId OTHER = new NodeId(2);
+    public static final NodeId OTHER = new NodeId(2);
     static final NodeId THIRD = new NodeId(3);
     private static final int GROUPS = 4;
 
@@ -71,24 +71,24 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
     private volatile Duration lastReadDeadline = Duration.ZERO;
     private volatile ClusterView view;
 
-    FakeCluster() {
+    public FakeCluster() {
         for (int i = 1; i <= GROUPS; i++) {
             leaders.put(new GroupId(i), SELF);
         }
         view = build();
     }
 
-    static GroupId groupOf(int slot) {
+    public static GroupId groupOf(int slot) {
         return new GroupId(1 + (slot / 16) % GROUPS);
     }
 
     /// Sets the outcome of all further requests; null to execute them.
-    void outcome(@Nullable Outcome forced) {
+    public void outcome(@Nullable Outcome forced) {
         outcome = forced;
     }
 
     /// Sets the leader of a group; null for none.
-    synchronized void leader(GroupId group, @Nullable NodeId leader) {
+    public synchronized void leader(GroupId group, @Nullable NodeId leader) {
         if (leader == null) {
             leaders.remove(group);
         } else {
@@ -108,7 +108,7 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
         return purpose.equals(AnnouncedAddress.REDIS_REPLICA) ? replicas : Map.of();
     }
 
-    synchronized void otherClient(String address) {
+    public synchronized void otherClient(String address) {
         otherClient = address;
         view = build();
     }
@@ -118,25 +118,25 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
         return lastReadDeadline;
     }
 
-    @Nullable Reach lastReach() {
+    public @Nullable Reach lastReach() {
         return lastReach;
     }
 
-    @Nullable ReadLevel lastLevel() {
+    public @Nullable ReadLevel lastLevel() {
         return lastLevel;
     }
 
     /// Number of writes and reads.
-    int submitted() {
+    public int submitted() {
         return submitted.get();
     }
 
     /// Number of cancelled requests.
-    int cancelled() {
+    public int cancelled() {
         return cancelled.get();
     }
 
-    synchronized void hold() {
+    public synchronized void hold() {
         holding = true;
     }
 
@@ -146,14 +146,14 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
     }
 
     /// Executes the delayed requests in reverse order.
-    synchronized void releaseReversed() {
+    public synchronized void releaseReversed() {
         holding = false;
         held.reversed().forEach(thread::execute);
         held.clear();
     }
 
     /// Replaces the state machines by new ones with the same keys.
-    void reopen() {
+    public void reopen() {
         CompletableFuture.runAsync(
                         () ->
                                 open.replaceAll((group, old) -> {
@@ -179,7 +179,7 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
                 .join();
     }
 
-    void tickAfter(Duration passed) {
+    public void tickAfter(Duration passed) {
         CompletableFuture.runAsync(
                         () -> {
                             nowMicros += passed.toNanos() / 1000;
@@ -196,7 +196,7 @@ final class FakeCluster implements Cluster, Shards, AutoCloseable {
         return view;
     }
 
-    void version(int clusterVersion) {
+    public void version(int clusterVersion) {
         version = clusterVersion;
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.client.KvServerOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

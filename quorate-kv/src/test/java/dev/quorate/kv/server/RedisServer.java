@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /// A Redis server of one node in cluster mode, which refuses commands on several slots as this
 /// store does.
-final class RedisServer implements AutoCloseable {
+public final class RedisServer implements AutoCloseable {
     private final Process process;
     private final InetSocketAddress address;
 
@@ -21,7 +21,7 @@ final class RedisServer implements AutoCloseable {
     /// Starts a server on a free port and waits until it serves all slots.
     ///
     /// @param directory for its files
-    static RedisServer start(Path directory) throws IOException {
+    public static RedisServer start(Path directory) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -65,7 +65,7 @@ final class RedisServer implements AutoCloseable {
         }
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return address;
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;

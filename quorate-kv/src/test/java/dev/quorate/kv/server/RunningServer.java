@@ -1,6 +1,8 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.route.ListenerRole;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -10,13 +12,13 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// A server of a [FakeCluster] on free ports, with clients. All of them are closed after each test.
-final class RunningServer implements AfterEachCallback {
+public final class RunningServer implements AfterEachCallback {
     private final FakeCluster cluster = new FakeCluster();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final KvServer server;
 
     /// @param roles of the listeners
-    RunningServer(ListenerRole... roles) {
+    public RunningServer(ListenerRole... roles) {
         this(
                 KvServerOptions.of(
                         Stream.of(roles)
@@ -24,13 +26,13 @@ final class RunningServer implements AfterEachCallback {
                                 .toArray(KvServerOptions.Listener[]::new)));
     }
 
-    RunningServer(KvServerOptions options) {
+    public RunningServer(KvServerOptions options) {
         open.push(cluster);
         server = start(options);
     }
 
     /// Starts another node's server.
-    KvServer start(KvServerOptions options) {
+    public KvServer start(KvServerOptions options) {
         try {
             KvServer started = KvServer.start(cluster, options);
             open.push(started);
@@ -40,20 +42,20 @@ final class RunningServer implements AfterEachCallback {
         }
     }
 
-    FakeCluster cluster() {
+    public FakeCluster cluster() {
         return cluster;
     }
 
-    KvServer server() {
+    public KvServer server() {
         return server;
     }
 
     /// A client of the only listener.
-    Client connect() {
+    public Client connect() {
         return connect(server);
     }
 
-    Client connect(KvServer other) {
+    public Client connect(KvServer other) {
         try {
             return closedLater(new Client(other.address()));
         } catch (IOException e) {
@@ -61,7 +63,7 @@ final class RunningServer implements AfterEachCallback {
         }
     }
 
-    Client connect(ListenerRole role) {
+    public Client connect(ListenerRole role) {
         try {
             return closedLater(new Client(server.address(role)));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.client.KvServerOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

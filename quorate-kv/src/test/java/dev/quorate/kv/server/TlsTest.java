@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.TlsFiles;
+import dev.quorate.kv.client.Users;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

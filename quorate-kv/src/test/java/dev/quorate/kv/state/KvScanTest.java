@@ -8,6 +8,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;

@@ -9,6 +9,7 @@ import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;

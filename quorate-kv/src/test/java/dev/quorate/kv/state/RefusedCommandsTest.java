@@ -7,6 +7,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.quorate.kv.state;
 
 import dev.quorate.fuzz.FuzzRun;
 import dev.quorate.fuzz.FuzzTarget;
+import dev.quorate.kv.transfer.SnapshotRows;
 import dev.quorate.types.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -24,14 +24,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A state machine to which tests apply single entries, at log times that they choose.
-final class TestMachine {
+public final class TestMachine {
     final Engine engine;
-    final KvStateMachine machine;
+    public final KvStateMachine machine;
     private int version = ClusterVersion.LATEST;
     private long index;
     private long stampMicros = 1_000_000;
 
-    TestMachine() {
+    public TestMachine() {
         this(new MemoryEngine());
     }
 
@@ -46,7 +46,7 @@ final class TestMachine {
         return new KvStateMachine(EngineReference.first(engine), new GroupId(group), null);
     }
 
-    Reply write(KvWrite write) {
+    public Reply write(KvWrite write) {
         return raw(WriteCodec.encode(write, version));
     }
 
@@ -55,27 +55,27 @@ final class TestMachine {
         return decode(result);
     }
 
-    void tick() {
+    public void tick() {
         machine.apply(List.of(next(Bytes.EMPTY)));
     }
 
-    Command next(Bytes command) {
+    public Command next(Bytes command) {
         return new Command(++index, ++stampMicros, command);
     }
 
     /// Sets the cluster version of the following writes.
-    TestMachine inVersion(int clusterVersion) {
+    public TestMachine inVersion(int clusterVersion) {
         version = clusterVersion;
         return this;
     }
 
     /// Sets the time of the next entry.
-    TestMachine at(long nextStampMicros) {
+    public TestMachine at(long nextStampMicros) {
         stampMicros = nextStampMicros - 1;
         return this;
     }
 
-    Reply read(KvQuery query) {
+    public Reply read(KvQuery query) {
         return read(query, stampMicros);
     }
 
@@ -99,7 +99,7 @@ final class TestMachine {
         }
     }
 
-    Map<String, String> rows() {
+    public Map<String, String> rows() {
         return rows(machine, engine);
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;

@@ -13,6 +13,8 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.type.CallHandler;
+import dev.quorate.kv.type.Lists;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;

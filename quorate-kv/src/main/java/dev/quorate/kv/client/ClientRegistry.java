@@ -1,0 +1,184 @@
+package dev.quorate.kv.client;
+
+import dev.quorate.kv.pubsub.PubSub;
+import dev.quorate.kv.request.AccessRules;
+import dev.quorate.node.Cluster;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/// What the listeners of a server share: ids, counters and memory of their clients. Thread-safe.
+public final class ClientRegistry {
+    private final ClientMemory memory;
+    private final LiveCounters counters;
+    private final CommandStats commandStats = new CommandStats();
+    private final SlowLog slowLog;
+    private final PubSub pubSub;
+    private final Users users;
+    private final ScriptCache scripts = new ScriptCache();
+    private final AtomicLong lastId = new AtomicLong();
+    private final Map<ClientSession, Channel> connected =
+            new ConcurrentSkipListMap<>(Comparator.comparingLong(ClientSession::id));
+    private final int connectionsLimit;
+    private volatile int connectionsMax;
+    private volatile Duration idle;
+
+    /// Creates the registry of a server without clients.
+    public ClientRegistry(Cluster cluster, KvServerOptions options) {
+        this.pubSub = new PubSub(cluster);
+        this.users = new Users(options.users(), this::disconnectUsers);
+        this.memory = new ClientMemory(options.clientBytesMax());
+        this.counters = new LiveCounters(memory);
+        this.connectionsLimit = options.connectionsMax();
+        this.connectionsMax = connectionsLimit;
+        this.idle = options.idle();
+        this.slowLog = new SlowLog(options.slowThreshold(), options.slowLogLength());
+    }
+
+    /// Counters since the start.
+    public KvCounters counters() {
+        return counters.counters();
+    }
+
+    public ClientMemory memory() {
+        return memory;
+    }
+
+    public LiveCounters liveCounters() {
+        return counters;
+    }
+
+    public long nextId() {
+        return lastId.incrementAndGet();
+    }
+
+    public CommandStats commandStats() {
+        return commandStats;
+    }
+
+    /// The latest slow commands.
+    public SlowLog slowLog() {
+        return slowLog;
+    }
+
+    /// Keeps the users confirmed, so that connected clients need not wait for that. If that has
+    /// failed for too long, disconnects the subscribers: they receive data without requests. To be
+    /// called regularly; does not block.
+    public void confirmUsers() {
+        if (users.areDefined() && !connected.isEmpty()) {
+            var _ =
+                    users.confirm()
+                            .thenAccept(isCurrent -> {
+                                if (!isCurrent && !users.isRecent()) {
+                                    disconnectSubscribers();
+                                }
+                            });
+        }
+    }
+
+    private void disconnectSubscribers() {
+        connected.forEach((session, channel) ->
+                channel.eventLoop()
+                        .execute(() -> {
+                            if (session.subscriber().subscriptions() > 0) {
+                                var _ = channel.close();
+                            }
+                        }));
+    }
+
+    private void disconnectUsers() {
+        connected.keySet().forEach(this::checkRights);
+    }
+
+    /// Disconnects a client whose user was deleted, or may not receive all of its messages now.
+    public void checkRights(ClientSession session) {
+        AccessRules rules = users.find(session.user());
+        boolean mayStay =
+                rules == null
+                        ? session.user().equals(Users.NONE)
+                        : session.keepsLogin(rules) && pubSub.allows(rules, session.subscriber());
+        Channel channel = connected.get(session);
+        if (!mayStay && channel != null) {
+            var _ = channel.close();
+        }
+    }
+
+    public Users users() {
+        return users;
+    }
+
+    public PubSub pubSub() {
+        return pubSub;
+    }
+
+    public ScriptCache scripts() {
+        return scripts;
+    }
+
+    /// Registers a client until its connection is closed.
+    public void add(ClientSession session, Channel channel) {
+        connected.put(session, channel);
+        channel.closeFuture().addListener(_ -> connected.remove(session));
+    }
+
+    /// All clients, by id.
+    public List<ClientSession> sessions() {
+        return List.copyOf(connected.keySet());
+    }
+
+    /// Disconnects the clients that match, except `own`.
+    ///
+    /// @return number of clients that match, `own` included
+    public long kill(Predicate<ClientSession> matching, ClientSession own) {
+        long killed = 0;
+        for (ClientSession client : sessions()) {
+            if (matching.test(client)) {
+                killed++;
+                // at once, so that the next command does not find it
+                Channel channel = client.id() == own.id() ? null : connected.remove(client);
+                if (channel != null) {
+                    var _ = channel.close();
+                }
+            }
+        }
+        return killed;
+    }
+
+    /// Begins to close all connections.
+    public void disconnectAll() {
+        for (Channel channel : connected.values()) {
+            var _ = channel.close();
+        }
+    }
+
+    /// Limit of simultaneous clients.
+    public int connectionsMax() {
+        return connectionsMax;
+    }
+
+    /// Changes the limit until the next start.
+    ///
+    /// @return false if it is above the one at the start, for which resources were counted
+    public boolean connectionsMax(long max) {
+        boolean allowed = max >= 1 && max <= connectionsLimit;
+        if (allowed) {
+            connectionsMax = (int) max;
+        }
+        return allowed;
+    }
+
+    /// Time after which an idle client is disconnected; zero for never.
+    public Duration idle() {
+        return idle;
+    }
+
+    /// Changes this time for new clients, until the next start.
+    public void idle(Duration time) {
+        idle = time;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.quorate.kv.client;
+
+import dev.quorate.kv.command.Reply;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Updates the counters of a Redis listener. Thread-safe.
+public final class LiveCounters {
+    public final AtomicInteger connections = new AtomicInteger();
+    public final LongAdder accepted = new LongAdder();
+    public final LongAdder refused = new LongAdder();
+    public final LongAdder commands = new LongAdder();
+    public final LongAdder writes = new LongAdder();
+    public final LongAdder reads = new LongAdder();
+    public final LongAdder bytesIn = new LongAdder();
+    public final LongAdder bytesOut = new LongAdder();
+    private final LongAdder errors = new LongAdder();
+    private final LongAdder moved = new LongAdder();
+    private final LongAdder unknown = new LongAdder();
+    private final ClientMemory memory;
+
+    LiveCounters(ClientMemory memory) {
+        this.memory = memory;
+    }
+
+    public void answered(Reply reply) {
+        if (reply instanceof Reply.AnyError) {
+            if (Reply.Unserved.Cause.REDIRECTED.explains(reply)) {
+                moved.increment();
+                return;
+            }
+            errors.increment();
+            if (Reply.Unserved.Cause.UNKNOWN.explains(reply)) {
+                unknown.increment();
+            }
+        }
+    }
+
+    KvCounters counters() {
+        return new KvCounters(
+                connections.get(),
+                accepted.sum(),
+                refused.sum(),
+                commands.sum(),
+                writes.sum(),
+                reads.sum(),
+                errors.sum(),
+                moved.sum(),
+                unknown.sum(),
+                bytesIn.sum(),
+                bytesOut.sum(),
+                memory.usedBytes());
+    }
+}

@@ -1,0 +1,154 @@
+package dev.quorate.kv.client;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.resp.Protocol;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WriteTimes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A request whose answer is outstanding, with the memory reserved for it. Queued in the order of
+/// the requests. Owned by the connection's event loop.
+public final class PendingAnswer implements Consumer<WriteTimes> {
+    private final ClientMemory memory;
+    private final Protocol protocol;
+    private final String command;
+    private final boolean silent;
+    private final long requestBytes;
+    private final Scheduler scheduler;
+    private final long sinceNanos;
+    private final List<Bytes> request;
+    private long heldBytes;
+    private long tookNanos;
+    private volatile @Nullable WriteTimes times;
+    private @Nullable Reply reply;
+    private final List<CompletableFuture<Reply>> underWay = new ArrayList<>(1);
+    private boolean cancellable;
+
+    /// @param request its arguments; empty if it could not be read
+    /// @param heldBytes memory reserved for the request and its answer
+    public PendingAnswer(
+            Scheduler scheduler,
+            ClientMemory memory,
+            ClientSession session,
+            List<Bytes> request,
+            long requestBytes,
+            long heldBytes) {
+        this.scheduler = scheduler;
+        this.sinceNanos = scheduler.nanos();
+        this.request = request;
+        this.memory = memory;
+        this.protocol = session.protocol();
+        this.command = session.command();
+        this.silent = session.isSilent();
+        this.requestBytes = requestBytes;
+        this.heldBytes = heldBytes;
+    }
+
+    public Protocol protocol() {
+        return protocol;
+    }
+
+    /// Name of the command; empty if it was refused.
+    public String command() {
+        return command;
+    }
+
+    /// Whether the client does not want the answer.
+    public boolean isSilent() {
+        return silent;
+    }
+
+    /// Total size of the request's arguments.
+    public long requestBytes() {
+        return requestBytes;
+    }
+
+    /// Memory that is still reserved.
+    public long heldBytes() {
+        return heldBytes;
+    }
+
+    /// The answer; null while the request is executed.
+    public @Nullable Reply reply() {
+        return reply;
+    }
+
+    /// The arguments of the request.
+    public List<Bytes> request() {
+        return request;
+    }
+
+    /// Receives where the time of a write went. Any thread.
+    @Override
+    public void accept(WriteTimes measured) {
+        times = measured;
+    }
+
+    /// Where the time went; null if it was not measured.
+    @Nullable WriteTimes times() {
+        return times;
+    }
+
+    /// Time until the answer was known.
+    public long tookNanos() {
+        return tookNanos;
+    }
+
+    public long ageNanos() {
+        return scheduler.nanos() - sinceNanos;
+    }
+
+    /// The times of the answered command, for a trace.
+    public CommandTrace trace(ClientSession session, @Nullable GroupId group, boolean failed) {
+        long ageNanos = ageNanos();
+        return new CommandTrace(
+                command,
+                Instant.now().minusNanos(ageNanos),
+                Duration.ofNanos(tookNanos),
+                Duration.ofNanos(ageNanos - tookNanos),
+                times,
+                group,
+                session.remote(),
+                failed);
+    }
+
+    /// Adds a future on which the answer depends.
+    ///
+    /// @param isRead whether to cancel the request if the client disconnects; writes are completed
+    ///   in any case
+    public void underWay(CompletableFuture<Reply> answer, boolean isRead) {
+        if (underWay.size() == 1 && underWay.getFirst().isDone()) {
+            // replaced by another attempt
+            underWay.clear();
+        }
+        underWay.add(answer);
+        cancellable = isRead;
+    }
+
+    /// Sets the answer and reduces the reservation to its size.
+    public void answer(Reply known) {
+        reply = known;
+        tookNanos = ageNanos();
+        long bytes = Reply.sizeBytes(known);
+        memory.adjust(bytes - heldBytes);
+        heldBytes = bytes;
+    }
+
+    /// The client has disconnected: releases the memory once the request has ended.
+    public void abandon() {
+        if (cancellable) {
+            underWay.forEach(answer -> answer.cancel(false));
+        }
+        var _ =
+                CompletableFuture.allOf(underWay.toArray(CompletableFuture[]::new))
+                        .whenComplete((_, _) -> memory.release(heldBytes));
+    }
+}

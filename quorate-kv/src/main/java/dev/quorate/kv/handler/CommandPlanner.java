@@ -1,0 +1,38 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.Transaction;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.types.Bytes;
+import java.util.List;
+
+/// Handler of a command in the server: decides how a request is executed.
+@FunctionalInterface
+interface CommandPlanner {
+    /// Plans a request whose number of arguments is valid, and which the user may execute.
+    Plan plan(Call call) throws RefusedException;
+
+    /// A request of a client.
+    record Call(
+            CommandDispatcher server,
+            ClientSession session,
+            CommandSpec spec,
+            List<Bytes> request) {
+        Transaction transaction() {
+            return session.transaction();
+        }
+    }
+
+    /// Handler of a command whose reply is known at once.
+    @FunctionalInterface
+    interface Immediate {
+        Reply reply(Call call) throws RefusedException;
+    }
+
+    static CommandPlanner replying(Immediate handler) {
+        return call -> new Plan.Answer(handler.reply(call));
+    }
+}

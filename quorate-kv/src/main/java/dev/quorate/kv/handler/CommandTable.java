@@ -1,0 +1,85 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Bytes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Table of all supported commands: the only source for the arity check, key extraction, the
+/// `COMMAND` replies and the compatibility page.
+final class CommandTable {
+    static final CommandTable ALL = new CommandTable();
+
+    private static final int NAME_BYTES_MAX = 32;
+
+    private final Map<String, CommandDefinition<CommandPlanner>> byName = new LinkedHashMap<>();
+
+    private CommandTable() {
+        for (CommandSpec spec : DataRequests.COMMANDS) {
+            add(new CommandDefinition<>(spec, call -> call.server().data().plan(call)));
+        }
+        KeyTransfer.COMMANDS.forEach(this::add);
+        TransactionCommands.COMMANDS.forEach(this::add);
+        ScriptingCommands.COMMANDS.forEach(this::add);
+        PubSubCommands.COMMANDS.forEach(this::add);
+        ServerCommands.COMMANDS.forEach(this::add);
+    }
+
+    /// All commands, those with keys first.
+    List<CommandSpec> all() {
+        return byName.values().stream().map(CommandDefinition::spec).toList();
+    }
+
+    /// Finds a command by its name, in any case; null if there is none.
+    @Nullable CommandSpec find(Bytes name) {
+        var command = definition(name);
+        return command == null ? null : command.spec();
+    }
+
+    private @Nullable CommandDefinition<CommandPlanner> definition(Bytes name) {
+        return name.length() > NAME_BYTES_MAX ? null : byName.get(CommandSpec.lower(name));
+    }
+
+    /// The command of a request, whose number of arguments is verified.
+    CommandDefinition<CommandPlanner> check(List<Bytes> request) throws RefusedException {
+        var command = definition(request.getFirst());
+        if (command == null) {
+            throw RefusedException.because(unknown(request));
+        }
+        CommandSpec spec = command.spec();
+        if (!spec.fits(request.size())) {
+            throw RefusedException.arity(spec.name());
+        }
+        return command;
+    }
+
+    private void add(CommandDefinition<CommandPlanner> command) {
+        CommandSpec spec = command.spec();
+        if (byName.put(spec.name(), command) != null) {
+            throw new IllegalStateException("duplicate command: " + spec.name());
+        }
+    }
+
+    private static String unknown(List<Bytes> request) {
+        StringBuilder arguments = new StringBuilder();
+        for (Bytes argument : request.subList(1, request.size())) {
+            if (arguments.length() >= 128) {
+                break;
+            }
+            arguments.append('\'').append(start(argument, 128 - arguments.length())).append("' ");
+        }
+        return "ERR unknown command '"
+                + start(request.getFirst(), 128)
+                + "', with args beginning with: "
+                + arguments;
+    }
+
+    private static String start(Bytes text, int max) {
+        return Bytes.read(text.asBuffer(), Math.min(max, text.length())).toUtf8();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// A whole value outside of the store, as the command that creates it; a stream needs several. So a
+/// value from a client is checked like every other command.
+///
+/// ```text
+/// DUMP: version:1 type:1 arguments (count:4, length:4 and bytes of each) CRC32C:4
+/// ```
+///
+/// @param arguments of [Type#creator], after the key; the commands of a stream ([DumpedStream])
+record DumpedValue(Type type, List<Bytes> arguments) {
+    private static final int VERSION = 1;
+    private static final int CHECKSUM_BYTES = 4;
+    private static final List<Type> TYPES = List.of(Type.values());
+
+    /// Types with the commands that read and create their values. Their order is part of the
+    /// format: append only.
+    enum Type {
+        STRING("string", "get KEY", "set"),
+        HASH("hash", "hgetall KEY", "hset"),
+        LIST("list", "lrange KEY 0 -1", "rpush"),
+        SET("set", "smembers KEY", "sadd"),
+        SORTED_SET("zset", "zrange KEY 0 -1 withscores", "zadd"),
+        STREAM("stream", "xinfo stream KEY full count 0", "");
+
+        private final String text;
+        private final String reader;
+        private final String creator;
+
+        Type(String text, String reader, String creator) {
+            this.text = text;
+            this.reader = reader;
+            this.creator = creator;
+        }
+
+        /// The type with this name in the answer of `TYPE`.
+        static Type of(String name) throws RefusedException {
+            for (Type type : values()) {
+                if (type.text.equals(name)) {
+                    return type;
+                }
+            }
+            throw RefusedException.because("ERR a " + name + " cannot be dumped");
+        }
+
+        /// The command that reads a value.
+        List<Bytes> reading(Bytes key) {
+            List<Bytes> words = new ArrayList<>();
+            for (String word : reader.split(" ", -1)) {
+                words.add(word.equals("KEY") ? key : Bytes.utf8(word));
+            }
+            return words;
+        }
+    }
+
+    DumpedValue {
+        arguments = List.copyOf(arguments);
+    }
+
+    /// The value in the answer to [Type#reading]; it has no arguments if the key does not exist.
+    static DumpedValue of(Type type, Reply content) {
+        if (type == Type.STREAM) {
+            return new DumpedValue(type, DumpedStream.commands(content));
+        }
+        List<Bytes> parts = new ArrayList<>();
+        collect(content, parts);
+        if (type == Type.SORTED_SET) {
+            for (int i = 0; i + 1 < parts.size(); i += 2) {
+                Collections.swap(parts, i, i + 1); // ZADD has the scores first
+            }
+        }
+        return new DumpedValue(type, parts);
+    }
+
+    private static void collect(Reply reply, List<Bytes> parts) {
+        switch (reply) {
+            case Reply.Bulk(Bytes value) -> parts.add(value);
+            case Reply.Real real -> parts.add(Bytes.utf8(real.text()));
+            case Reply.Sequence(List<Reply> items) -> items.forEach(one -> collect(one, parts));
+            case Reply.Dictionary(List<Reply> items) -> items.forEach(one -> collect(one, parts));
+            case Reply.Members(List<Reply> items) -> items.forEach(one -> collect(one, parts));
+            case Reply.Scored(List<Reply> items) -> items.forEach(one -> collect(one, parts));
+            case Reply.Keyed(List<Reply> items) -> items.forEach(one -> collect(one, parts));
+            case Reply.Nil _, Reply.NoSequence _ -> {}
+            case Reply.Int _, Reply.Simple _, Reply.AnyError _ ->
+                    throw new IllegalStateException("not a part of a value: " + reply);
+        }
+    }
+
+    /// The commands that create the value.
+    ///
+    /// @throws RefusedException if they come from a client and are none
+    List<List<Bytes>> creating(Bytes key) throws RefusedException {
+        if (type == Type.STREAM) {
+            return DumpedStream.creating(key, arguments);
+        }
+        List<Bytes> words = new ArrayList<>(List.of(Bytes.utf8(type.creator), key));
+        words.addAll(arguments);
+        return List.of(words);
+    }
+
+    /// A dump with a valid checksum whose content is no value.
+    static RefusedException badFormat() {
+        return RefusedException.because("ERR Bad data format");
+    }
+
+    Bytes encode() {
+        Bytes content = new BytesWriter().u8(VERSION).choice(TYPES, type).list(arguments).finish();
+        byte[] bytes = content.toByteArray();
+        return new BytesWriter().raw(bytes, bytes.length).i32(checksum(content)).finish();
+    }
+
+    private static int checksum(Bytes content) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(content.asBuffer());
+        return (int) checksum.getValue();
+    }
+
+    /// @throws RefusedException if the bytes are no answer to `DUMP`
+    static DumpedValue decode(Bytes dump) throws RefusedException {
+        int length = dump.length() - CHECKSUM_BYTES;
+        try {
+            Bytes content = Bytes.read(dump.asBuffer(), Math.max(0, length));
+            BytesReader end =
+                    new BytesReader(Bytes.read(dump.asBuffer().position(length), CHECKSUM_BYTES));
+            BytesReader in = new BytesReader(content);
+            if (end.i32() == checksum(content) && in.u8() == VERSION) {
+                DumpedValue value = new DumpedValue(in.choice(TYPES), in.list());
+                in.end();
+                return value;
+            }
+        } catch (IllegalArgumentException _) {
+            // answered like a wrong checksum
+        }
+        throw RefusedException.because("ERR DUMP payload version or checksum are wrong");
+    }
+}

@@ -1,0 +1,360 @@
+package dev.quorate.kv.handler;
+
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+
+import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.KvWrite.Watched;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.InTransaction;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Executes commands that take a value out of its slot: `DUMP`, `RESTORE`, and `RENAME` and `COPY`
+/// between slots for clients that do not know about slots. Cluster clients use the first two.
+final class KeyTransfer {
+    private static final CommandFamily<CommandPlanner> GENERIC =
+            new CommandFamily<>(CommandGroup.GENERIC);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
+            List.of(
+                    GENERIC.read("dump", 2)
+                            .key(1)
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc(
+                                    "2.6.0",
+                                    "O(N)",
+                                    "Answers the value of a key as bytes for RESTORE.")
+                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .runs(call -> call.server().keyTransfer().planDump(call.request())),
+                    GENERIC.write("restore", -4, DENYOOM)
+                            .key(1)
+                            .inTransaction(InTransaction.REFUSED)
+                            .alsoIn(AclCategory.DANGEROUS)
+                            .doc("2.6.0", "O(N)", "Creates a key from the answer to DUMP.")
+                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .runs(call -> call.server().keyTransfer().planRestore(call.request())));
+
+    /// A dump and its key are arguments of one request.
+    private static final int DUMP_BYTES_MAX =
+            Limits.REQUEST_BYTES_MAX - Limits.KEY_BYTES_MAX - 1_024;
+
+    private static final long ANSWER_BYTES = 64;
+
+    /// How often a value is read again because it has changed meanwhile.
+    private static final int ATTEMPTS_MAX = 100;
+
+    private final ShardRoute route;
+    private final DataRequests requests;
+
+    KeyTransfer(ShardRoute route, int valueBytesMax) {
+        this.route = route;
+        this.requests = new DataRequests(valueBytesMax);
+    }
+
+    private static int slotOf(Bytes key) {
+        return KeySlot.of(key.toByteArray());
+    }
+
+    private Plan planDump(List<Bytes> request) throws RefusedException {
+        DataRequests.checkLengths(request.subList(1, 2));
+        return blocking(() -> dump(request.get(1)), Limits.ANSWER_BYTES_MAX, true);
+    }
+
+    private Plan planRestore(List<Bytes> request) throws RefusedException {
+        Bytes key = request.get(1);
+        DataRequests.checkLengths(List.of(key));
+        DumpedValue value = DumpedValue.decode(request.get(3));
+        Options options = Options.parse(request);
+        return blocking(
+                () -> create(key, value, options.expiry(), options.replaces()) ? Reply.OK : busy(),
+                ANSWER_BYTES,
+                false);
+    }
+
+    /// Plans a `COPY` between slots.
+    Plan planCopy(List<Bytes> request) throws RefusedException {
+        boolean replaces = replacesCopy(request);
+        return blocking(() -> copy(request.get(1), request.get(2), replaces), ANSWER_BYTES, false);
+    }
+
+    /// Plans a `RENAME` or `RENAMENX` between slots.
+    Plan planRename(List<Bytes> request, boolean replaces) {
+        return blocking(
+                () -> rename(request.get(1), request.get(2), replaces),
+                Limits.ANSWER_BYTES_MAX,
+                false);
+    }
+
+    private static Reply busy() {
+        return new Reply.Failure("BUSYKEY Target key name already exists.");
+    }
+
+    /// Several commands of a group follow each other, so they need a thread.
+    private static Plan blocking(Callable<Reply> action, long answerBytes, boolean isRead) {
+        return new Plan.Exclusive(
+                () -> {
+                    CompletableFuture<Reply> answer = new CompletableFuture<>();
+                    Thread.ofVirtual()
+                            .name("quorate-redis-transfer")
+                            .start(() -> answer.complete(result(action)));
+                    return answer;
+                },
+                answerBytes,
+                isRead);
+    }
+
+    private static Reply result(Callable<Reply> action) {
+        try {
+            return action.call();
+        } catch (RefusedException refused) {
+            return refused.reply();
+        } catch (Exception e) {
+            return Reply.Unserved.unknown("the node failed: " + e);
+        }
+    }
+
+    /// @param expiry the command that sets it, without the key; empty for none
+    private record Options(List<Bytes> expiry, boolean replaces) {
+        static Options parse(List<Bytes> request) throws RefusedException {
+            long millis = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
+            if (millis < 0) {
+                throw RefusedException.because("ERR Invalid TTL value, must be >= 0");
+            }
+            boolean replaces = false;
+            boolean isAbsolute = false;
+            for (int i = 4; i < request.size(); i++) {
+                switch (CommandSpec.lower(request.get(i))) {
+                    case "replace" -> replaces = true;
+                    case "absttl" -> isAbsolute = true;
+                    // about eviction, which does not exist here
+                    case "idletime", "freq" -> i++;
+                    default -> throw RefusedException.syntax();
+                }
+            }
+            Bytes command = Bytes.utf8(isAbsolute ? "pexpireat" : "pexpire");
+            return new Options(
+                    millis == 0 ? List.of() : List.of(command, request.get(2)), replaces);
+        }
+    }
+
+    /// Reads the options `DB 0` and `REPLACE` of `COPY`.
+    private static boolean replacesCopy(List<Bytes> request) throws RefusedException {
+        boolean replaces = false;
+        for (int i = 3; i < request.size(); i++) {
+            String option = CommandSpec.lower(request.get(i));
+            if (option.equals("replace")) {
+                replaces = true;
+            } else if (option.equals("db") && i + 1 < request.size()) {
+                i++;
+                long database =
+                        Decimal.parse(request.get(i)).orElseThrow(RefusedException::notAnInteger);
+                if (database != 0) {
+                    throw RefusedException.because(
+                            "ERR Copying to another database is not allowed in cluster mode");
+                }
+            } else {
+                throw RefusedException.syntax();
+            }
+        }
+        return replaces;
+    }
+
+    private Reply dump(Bytes key) throws RefusedException {
+        DumpedValue value = read(key);
+        if (value == null) {
+            return Reply.NIL;
+        }
+        Bytes dump = value.encode();
+        return dump.length() <= DUMP_BYTES_MAX
+                ? new Reply.Bulk(dump)
+                : new Reply.Failure("ERR the value exceeds " + DUMP_BYTES_MAX + " bytes");
+    }
+
+    /// The value of a key; null if there is none.
+    private @Nullable DumpedValue read(Bytes key) throws RefusedException {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            String name = typeOf(key);
+            if (name.equals("none")) {
+                return null;
+            }
+            DumpedValue.Type type = DumpedValue.Type.of(name);
+            Reply content = ask(key, type.reading(key));
+            if (content instanceof Reply.AnyError error) {
+                String text = error.text();
+                if (!text.startsWith("WRONGTYPE ") && !text.equals("ERR no such key")) {
+                    throw RefusedException.of(error);
+                }
+                continue; // it was deleted meanwhile, or has got another type
+            }
+            DumpedValue value = DumpedValue.of(type, content);
+            return value.arguments().isEmpty() ? null : value;
+        }
+        throw changing(key);
+    }
+
+    private static RefusedException changing(Bytes key) {
+        return RefusedException.because(
+                "ERR key '" + key.toUtf8() + "' changes all the time: try again later");
+    }
+
+    private String typeOf(Bytes key) throws RefusedException {
+        return succeeded(ask(key, List.of(Bytes.utf8("type"), key)))
+                        instanceof Reply.Simple(String name)
+                ? name
+                : "none";
+    }
+
+    private Reply ask(Bytes key, List<Bytes> words) throws RefusedException {
+        return step(words) instanceof Step.Ask(KvQuery query) ? ask(key, query) : Reply.NIL;
+    }
+
+    private Reply ask(Bytes key, KvQuery query) {
+        return route.read(slotOf(key), query, /* allowReplica= */ false).join();
+    }
+
+    private Step step(List<Bytes> words) throws RefusedException {
+        CommandSpec spec = DataRequests.find(words.getFirst());
+        if (spec == null) {
+            throw new IllegalStateException("unknown command: " + words.getFirst().toUtf8());
+        }
+        if (!spec.fits(words.size())) {
+            throw DumpedValue.badFormat(); // it has no elements
+        }
+        return requests.step(spec, words);
+    }
+
+    private static Reply succeeded(Reply reply) throws RefusedException {
+        if (reply instanceof Reply.AnyError error) {
+            throw RefusedException.of(error);
+        }
+        return reply;
+    }
+
+    private Watched watch(Bytes key) throws RefusedException {
+        List<Bytes> keys = List.of(key);
+        return succeeded(ask(key, new KvQuery.Fingerprint(keys))) instanceof Reply.Bulk(Bytes seen)
+                ? new Watched(keys, seen)
+                : new Watched(keys, Bytes.EMPTY);
+    }
+
+    /// Creates a key in one atomic step.
+    ///
+    /// @param expiry see [Options]
+    /// @return false if the key exists and must not be replaced
+    private boolean create(Bytes key, DumpedValue value, List<Bytes> expiry, boolean replaces)
+            throws RefusedException {
+        List<Step> steps = new ArrayList<>();
+        if (replaces) {
+            steps.add(new Step.Change(new KvWrite.Delete(List.of(key))));
+        }
+        for (List<Bytes> command : value.creating(key)) {
+            steps.add(step(command));
+        }
+        if (!expiry.isEmpty()) {
+            steps.add(step(List.of(expiry.getFirst(), key, expiry.getLast())));
+        }
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            List<Watched> watched = replaces ? List.of() : List.of(watch(key));
+            if (!replaces && !typeOf(key).equals("none")) {
+                return false;
+            }
+            if (isDone(key, new KvWrite.Transaction(watched, steps))) {
+                return true;
+            }
+        }
+        throw changing(key);
+    }
+
+    /// @return false if a watched key has changed
+    private boolean isDone(Bytes key, KvWrite.Transaction transaction) throws RefusedException {
+        Reply reply = succeeded(route.write(slotOf(key), transaction).join());
+        if (reply instanceof Reply.Sequence(List<Reply> answers)) {
+            for (Reply answer : answers) {
+                succeeded(answer);
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /// The command that sets the expiry of a key, see [Options].
+    private List<Bytes> expiryOf(Bytes key) throws RefusedException {
+        Reply expires = succeeded(ask(key, List.of(Bytes.utf8("pexpiretime"), key)));
+        return expires instanceof Reply.Int(long millis) && millis > 0
+                ? List.of(Bytes.utf8("pexpireat"), Bytes.utf8(Long.toString(millis)))
+                : List.of();
+    }
+
+    private Reply copy(Bytes from, Bytes to, boolean replaces) throws RefusedException {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            Watched before = watch(from);
+            DumpedValue value = read(from);
+            List<Bytes> expiry = expiryOf(from);
+            if (value == null) {
+                return new Reply.Int(0);
+            }
+            // value and expiry must be of the same moment
+            if (watch(from).equals(before)) {
+                return new Reply.Int(create(to, value, expiry, replaces) ? 1 : 0);
+            }
+        }
+        throw changing(from);
+    }
+
+    /// Other clients may see both keys for a moment.
+    private Reply rename(Bytes from, Bytes to, boolean replaces) throws RefusedException {
+        boolean isCopied = false;
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            Watched before = watch(from);
+            DumpedValue value = read(from);
+            List<Bytes> expiry = expiryOf(from);
+            if (value == null) {
+                // once it is copied, another client has deleted it
+                return isCopied ? renamed(replaces) : new Reply.Failure("ERR no such key");
+            }
+            if (!create(to, value, expiry, replaces || isCopied)) {
+                return new Reply.Int(0);
+            }
+            isCopied = true;
+            Step delete = new Step.Change(new KvWrite.Delete(List.of(from)));
+            if (isDeleted(from, new KvWrite.Transaction(List.of(before), List.of(delete)))) {
+                return renamed(replaces);
+            }
+        }
+        throw changing(from);
+    }
+
+    private static Reply renamed(boolean replaces) {
+        return replaces ? Reply.OK : new Reply.Int(1);
+    }
+
+    private boolean isDeleted(Bytes from, KvWrite.Transaction delete) throws RefusedException {
+        try {
+            return isDone(from, delete);
+        } catch (RefusedException refused) {
+            throw RefusedException.of(
+                    Reply.Unserved.unknown(
+                            "the key has its new name, and perhaps also the old one: "
+                                    + refused.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,355 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.KeyPage;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.VShardSet;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.ScanOptions;
+import dev.quorate.kv.route.KeyspaceScope;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.route.PageWalk;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.RemainingShards;
+import dev.quorate.kv.route.ScanCursor;
+import dev.quorate.kv.route.ScanStep;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.node.GivingUp;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Commands on all keys: `SCAN`, `KEYS`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB`. Each works in steps of
+/// limited cost, so none delays other requests for long. Thread-safe.
+final class KeyspaceCommands {
+    private static final long ANSWER_BYTES = 64 << 10;
+
+    private static final int PAGE_ROWS = 1_000;
+    private static final Reply TOO_LARGE =
+            new Reply.Failure(
+                    "ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes: use SCAN instead");
+
+    private static final Reply MOVING =
+            new Reply.Unserved(
+                    Reply.Unserved.Cause.PAUSED, "TRYAGAIN vShards are moving between groups");
+
+    private final Supplier<KeyspaceScope> scope;
+    private final ShardRoute route;
+    private final ListenerRole role;
+    private final AtomicInteger scanWidth = new AtomicInteger(1);
+
+    /// @param scope supplies the vShards that are covered now
+    KeyspaceCommands(Supplier<KeyspaceScope> scope, ShardRoute route, ListenerRole role) {
+        this.scope = scope;
+        this.route = route;
+        this.role = role;
+    }
+
+    Plan planSize() {
+        if (route.version() < ClusterVersion.V4) {
+            return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
+        }
+        RemainingShards remaining = new RemainingShards();
+        AtomicLong sum = new AtomicLong();
+        return new Plan.Exclusive(() -> countOwned(remaining, sum), ANSWER_BYTES, true);
+    }
+
+    /// Counts each vShard once, in the group that owns it.
+    private CompletableFuture<Reply> countOwned(RemainingShards remaining, AtomicLong sum) {
+        List<CompletableFuture<Reply>> replies = new ArrayList<>();
+        for (VShardSet group : scope.get().groups()) {
+            VShardSet left = remaining.of(group);
+            if (left.next(0) >= 0) {
+                replies.add(
+                        ask(left, new KvQuery.Count(left, left.equals(group)))
+                                .thenApply(reply -> counted(left, reply, remaining, sum)));
+            }
+        }
+        return joined(replies, Reply.OK, (all, _) -> all)
+                .thenApply(end -> end instanceof Reply.AnyError ? end : new Reply.Int(sum.get()));
+    }
+
+    private static Reply counted(
+            VShardSet asked, Reply reply, RemainingShards remaining, AtomicLong sum) {
+        if (!(reply instanceof Reply.Sequence(List<Reply> items))) {
+            return reply;
+        }
+        VShardSet owned = new VShardSet(((Reply.Bulk) items.getLast()).value());
+        sum.addAndGet(((Reply.Int) items.getFirst()).value());
+        remaining.ended(owned, reply);
+        return owned.equals(asked) ? Reply.OK : MOVING;
+    }
+
+    Plan planKeys(List<Bytes> request) throws RefusedException {
+        Bytes pattern = ScanOptions.pattern(request.get(1));
+        Listing listing = new Listing(pattern, _ -> true, Long.MAX_VALUE);
+        return new Plan.Exclusive(
+                () -> listing.attempt(scope.get().groups()), Limits.ANSWER_BYTES_MAX, true);
+    }
+
+    Plan planRandom() {
+        return new Plan.Exclusive(this::random, Limits.KEY_BYTES_MAX, true);
+    }
+
+    Plan planFlush(List<Bytes> request) throws RefusedException {
+        String mode = request.size() == 2 ? CommandSpec.lower(request.get(1)) : "sync";
+        if (request.size() > 2 || !(mode.equals("sync") || mode.equals("async"))) {
+            throw RefusedException.syntax();
+        }
+        if (role == ListenerRole.REPLICA) {
+            throw RefusedException.because("READONLY You can't write against a read only replica.");
+        }
+        RemainingShards remaining = new RemainingShards();
+        AtomicBoolean hadEffect = new AtomicBoolean();
+        return new Plan.Exclusive(() -> clear(remaining, hadEffect), ANSWER_BYTES, false);
+    }
+
+    Plan scan(List<Bytes> request) throws RefusedException {
+        ScanCursor cursor = ScanCursor.parse(request.get(1));
+        ScanOptions options = ScanOptions.parse(request.subList(2, request.size()), false);
+        return new Plan.Exclusive(
+                () ->
+                        new ScanStep(
+                                        scope.get(),
+                                        cursor,
+                                        options.count(),
+                                        options.pattern(),
+                                        options.type(),
+                                        scanWidth,
+                                        this::ask)
+                                .start(),
+                2 * ScanStep.KEY_BYTES_MAX,
+                true);
+    }
+
+    /// `CLUSTER COUNTKEYSINSLOT slot` and `CLUSTER GETKEYSINSLOT slot count`.
+    Plan slotPlan(List<Bytes> request) throws RefusedException {
+        String subcommand = CommandSpec.lower(request.get(1));
+        boolean counts = subcommand.equals("countkeysinslot");
+        if (request.size() != (counts ? 3 : 4)) {
+            throw RefusedException.arity("cluster|" + subcommand);
+        }
+        long number = Decimal.parse(request.get(2)).orElse(-1);
+        long max = counts ? 0 : Decimal.parse(request.get(3)).orElse(-1);
+        if (number < 0 || number >= KeySlot.COUNT || max < 0) {
+            throw RefusedException.because(
+                    max < 0 ? "ERR Invalid number of keys" : "ERR Invalid slot");
+        }
+        int slot = (int) number;
+        int vshard = slot / KeySlot.PER_VSHARD;
+        Predicate<Bytes> inSlot = key -> KeySlot.of(key.toByteArray()) == slot;
+        return counts
+                ? new Plan.Exclusive(() -> count(vshard, inSlot), ANSWER_BYTES, true)
+                : new Plan.Exclusive(
+                        () ->
+                                new Listing(Bytes.EMPTY, inSlot, max)
+                                        .attempt(scope.get().groups(vshard, vshard + 1)),
+                        Limits.ANSWER_BYTES_MAX,
+                        true);
+    }
+
+    private CompletableFuture<Reply> count(int vshard, Predicate<Bytes> filter) {
+        long[] count = {0};
+        List<CompletableFuture<Reply>> walks = new ArrayList<>();
+        for (VShardSet group : scope.get().groups(vshard, vshard + 1)) {
+            walks.add(
+                    PageWalk.start(
+                            group,
+                            (rest, from) -> ask(rest, page(rest, from, Bytes.EMPTY)),
+                            page -> {
+                                count[0] += page.keys().stream().filter(filter).count();
+                                return null;
+                            }));
+        }
+        return joined(walks, Reply.OK, (sum, _) -> sum)
+                .thenApply(end -> end instanceof Reply.AnyError ? end : new Reply.Int(count[0]));
+    }
+
+    /// Collects keys from one group after the other, over several attempts.
+    private final class Listing {
+        private final Bytes pattern;
+        private final Predicate<Bytes> filter;
+        private final long max;
+        private final RemainingShards remaining = new RemainingShards();
+
+        /// A set, because an attempt may visit a vShard again.
+        private final Set<Reply> found = new LinkedHashSet<>();
+
+        private long bytes;
+
+        Listing(Bytes pattern, Predicate<Bytes> filter, long max) {
+            this.pattern = pattern;
+            this.filter = filter;
+            this.max = max;
+        }
+
+        CompletableFuture<Reply> attempt(List<VShardSet> groups) {
+            CompletableFuture<Reply> wanted = new CompletableFuture<>();
+            CompletableFuture<Reply> all = CompletableFuture.completedFuture(Reply.OK);
+            for (VShardSet part : remaining.next(groups)) {
+                all = all.thenCompose(before -> walk(part, before, wanted));
+            }
+            return GivingUp.on(
+                    wanted,
+                    all.thenApply(end ->
+                            end instanceof Reply.AnyError
+                                    ? end
+                                    : new Reply.Sequence(List.copyOf(found))));
+        }
+
+        /// @param wanted cancelled when the client has gone
+        private CompletableFuture<Reply> walk(
+                VShardSet part, Reply before, CompletableFuture<Reply> wanted) {
+            boolean hasFailed =
+                    before instanceof Reply.AnyError
+                            && !Reply.Unserved.Cause.PAUSED.explains(before);
+            if (hasFailed || found.size() >= max || wanted.isDone()) {
+                return CompletableFuture.completedFuture(before);
+            }
+            return PageWalk.start(
+                            part,
+                            (rest, from) -> ask(rest, page(rest, from, pattern)),
+                            page -> wanted.isDone() ? Reply.OK : add(page))
+                    .thenApply(end ->
+                            remaining.ended(part, end) instanceof Reply.AnyError ? end : before);
+        }
+
+        private @Nullable Reply add(KeyPage page) {
+            for (Bytes key : page.keys()) {
+                Reply one = new Reply.Bulk(key);
+                if (filter.test(key) && found.size() < max && found.add(one)) {
+                    bytes += Reply.sizeBytes(one);
+                }
+            }
+            if (bytes > Limits.ANSWER_BYTES_MAX) {
+                return TOO_LARGE;
+            }
+            return found.size() < max ? null : Reply.OK;
+        }
+    }
+
+    private static KvQuery page(VShardSet vshards, Bytes from, Bytes pattern) {
+        return new KvQuery.Page(vshards, from, 0, PAGE_ROWS, pattern, Bytes.EMPTY);
+    }
+
+    /// Removes the keys that exist now; keys written meanwhile may stay. The future never fails.
+    private CompletableFuture<Reply> clear(RemainingShards remaining, AtomicBoolean hadEffect) {
+        PageWalk.Source removal =
+                (rest, from) ->
+                        unmoved(route.write(slotOf(rest), new KvWrite.Clear(rest, from, PAGE_ROWS)))
+                                .thenApply(reply -> {
+                                    hadEffect.compareAndSet(false, !ShardRoute.isTemporary(reply));
+                                    return reply;
+                                });
+        List<CompletableFuture<Reply>> walks = new ArrayList<>();
+        for (VShardSet part : remaining.next(scope.get().groups())) {
+            walks.add(
+                    PageWalk.start(part, removal, _ -> null)
+                            .thenApply(end -> remaining.ended(part, end)));
+        }
+        // this node may go on with the rest, but the client must not conclude that nothing happened
+        // (rule R21)
+        return joined(walks, Reply.OK, (sum, _) -> sum)
+                .thenApply(end ->
+                        hadEffect.get()
+                                        && end instanceof Reply.Unserved refusal
+                                        && refusal.isTemporary()
+                                ? new Reply.Unserved(
+                                        refusal.cause(),
+                                        "UNKNOWN only some keys were removed: " + refusal.text())
+                                : end);
+    }
+
+    /// Counts stored keys cheaply: also expired ones, and both copies of a moving vShard. The
+    /// future never fails.
+    CompletableFuture<Reply> size() {
+        return joined(sizes(scope.get().groups()), new Reply.Int(0), KeyspaceCommands::plus);
+    }
+
+    private List<CompletableFuture<Reply>> sizes(List<VShardSet> groups) {
+        return groups.stream().map(group -> ask(group, new KvQuery.Size())).toList();
+    }
+
+    private static Reply plus(Reply left, Reply right) {
+        return left instanceof Reply.Int(long a) && right instanceof Reply.Int(long b)
+                ? new Reply.Int(a + b)
+                : right;
+    }
+
+    private interface Sum {
+        Reply plus(Reply sum, Reply next);
+    }
+
+    /// Adds replies. The first error is the result, unless a later one rules out a retry.
+    private static CompletableFuture<Reply> joined(
+            List<CompletableFuture<Reply>> replies, Reply start, Sum sum) {
+        CompletableFuture<Reply> result = CompletableFuture.completedFuture(start);
+        for (CompletableFuture<Reply> reply : replies) {
+            result =
+                    result.thenCombine(
+                            reply,
+                            (left, right) ->
+                                    left instanceof Reply.AnyError
+                                                    && !Reply.Unserved.Cause.UNKNOWN.explains(right)
+                                            ? left
+                                            : right instanceof Reply.AnyError
+                                                    ? right
+                                                    : sum.plus(left, right));
+        }
+        return result;
+    }
+
+    /// Chooses a group by its number of keys, then a key of the group.
+    private CompletableFuture<Reply> random() {
+        List<VShardSet> groups = scope.get().groups();
+        List<CompletableFuture<Reply>> sizes = sizes(groups);
+        return joined(sizes, new Reply.Int(0), KeyspaceCommands::plus)
+                .thenCompose(total -> {
+                    if (!(total instanceof Reply.Int(long keys)) || keys == 0) {
+                        return CompletableFuture.completedFuture(
+                                total instanceof Reply.AnyError ? total : Reply.NIL);
+                    }
+                    ThreadLocalRandom random = ThreadLocalRandom.current();
+                    long left = random.nextLong(keys);
+                    int chosen = 0;
+                    while (sizes.get(chosen).join() instanceof Reply.Int(long own) && left >= own) {
+                        left -= own;
+                        chosen++;
+                    }
+                    VShardSet group = groups.get(chosen);
+                    return ask(group, new KvQuery.Random(group, random.nextLong()));
+                });
+    }
+
+    private CompletableFuture<Reply> ask(VShardSet vshards, KvQuery query) {
+        return unmoved(route.read(slotOf(vshards), query, role == ListenerRole.REPLICA));
+    }
+
+    private static int slotOf(VShardSet vshards) {
+        return vshards.next(0) * KeySlot.PER_VSHARD;
+    }
+
+    /// Replaces `MOVED`: the group has a new leader since, but the other groups have not.
+    private static CompletableFuture<Reply> unmoved(CompletableFuture<Reply> asked) {
+        return GivingUp.on(
+                asked,
+                asked.thenApply(reply ->
+                        Reply.Unserved.Cause.REDIRECTED.explains(reply) ? ShardRoute.DOWN : reply));
+    }
+}

@@ -1,0 +1,183 @@
+package dev.quorate.kv.handler;
+
+import static dev.quorate.kv.handler.CommandPlanner.replying;
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+
+import dev.quorate.kv.client.ClientRegistry;
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.Glob;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandPlanner.Call;
+import dev.quorate.kv.pubsub.PubSub;
+import dev.quorate.kv.pubsub.Subscriber;
+import dev.quorate.kv.pubsub.Topic;
+import dev.quorate.kv.request.ChannelUse;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.InTransaction;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Executes the commands about messages.
+final class PubSubCommands {
+    private static final CommandFamily<CommandPlanner> PUBSUB =
+            new CommandFamily<>(CommandGroup.PUBSUB);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
+            List.of(
+                    PUBSUB.command("psubscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .channels(ChannelUse.PATTERNS)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Subscribes to channels by patterns.")
+                            .runs(call -> call.server().pubSub().subscribe(call, Topic.PATTERN)),
+                    PUBSUB.command("pubsub", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .subcommands("channels help numpat numsub shardchannels shardnumsub")
+                            .doc("2.8.0", "O(N)", "Tells about subscriptions.")
+                            .differs(
+                                    "CHANNELS, NUMSUB, NUMPAT, SHARDCHANNELS, SHARDNUMSUB; of this"
+                                            + " node.")
+                            .runs(
+                                    replying(call ->
+                                            call.server().pubSub().describe(call.request()))),
+                    PUBSUB.command("punsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Ends subscriptions by patterns.")
+                            .runs(call -> call.server().pubSub().unsubscribe(call, Topic.PATTERN)),
+                    PUBSUB.command("ssubscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .keys(1, -1)
+                            .channels(ChannelUse.ALL)
+                            .forSubscribers()
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc("7.0.0", "O(N)", "Subscribes to shard channels.")
+                            .runs(call ->
+                                    call.server().pubSub().subscribe(call, Topic.SHARD_CHANNEL)),
+                    PUBSUB.command("subscribe", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .channels(ChannelUse.ALL)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Subscribes to channels.")
+                            .runs(call -> call.server().pubSub().subscribe(call, Topic.CHANNEL)),
+                    PUBSUB.command("sunsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .keys(1, -1)
+                            .forSubscribers()
+                            .inTransaction(InTransaction.REFUSED)
+                            .doc("7.0.0", "O(N)", "Ends subscriptions.")
+                            .runs(call ->
+                                    call.server().pubSub().unsubscribe(call, Topic.SHARD_CHANNEL)),
+                    PUBSUB.command("unsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
+                            .forSubscribers()
+                            .doc("2.0.0", "O(N)", "Ends subscriptions.")
+                            .runs(call -> call.server().pubSub().unsubscribe(call, Topic.CHANNEL)));
+
+    private static final long CONFIRMATION_BYTES = 64;
+
+    private final ClientRegistry clients;
+    private final PubSub pubSub;
+    private final ShardRoute route;
+
+    PubSubCommands(ClientRegistry clients, ShardRoute route) {
+        this.clients = clients;
+        this.pubSub = clients.pubSub();
+        this.route = route;
+    }
+
+    /// Plans a message. A shard channel counts as a key.
+    Plan publish(CommandSpec spec, DataCall message) {
+        Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
+        return new Plan.Split(
+                List.of(new Plan.Write(message.slot(), new KvWrite.Call(message))),
+                _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
+    }
+
+    private static List<Bytes> names(Call call) throws RefusedException {
+        List<Bytes> names = List.copyOf(call.request().subList(1, call.request().size()));
+        DataRequests.checkChannels(names);
+        return names;
+    }
+
+    /// Changes of subscriptions are confirmed by messages, not by a reply.
+    private Plan subscribe(Call call, Topic topic) throws RefusedException {
+        List<Bytes> names = names(call);
+        ClientSession session = call.session();
+        Subscriber subscriber = session.subscriber();
+        Reply moved =
+                topic == Topic.SHARD_CHANNEL ? route.redirection(DataRequests.slotOf(names)) : null;
+        if (moved != null) {
+            return new Plan.Answer(moved);
+        }
+        session.silence();
+        return new Plan.Exclusive(
+                () ->
+                        pubSub.subscribe(subscriber, topic, names)
+                                .thenApply(_ -> {
+                                    // its rights may have changed meanwhile
+                                    clients.checkRights(session);
+                                    return Reply.OK;
+                                }),
+                CONFIRMATION_BYTES,
+                true);
+    }
+
+    private Plan unsubscribe(Call call, Topic topic) throws RefusedException {
+        List<Bytes> names = names(call);
+        Subscriber subscriber = call.session().subscriber();
+        call.session().silence();
+        return new Plan.Exclusive(
+                () -> {
+                    pubSub.unsubscribe(subscriber, topic, names);
+                    return CompletableFuture.completedFuture(Reply.OK);
+                },
+                CONFIRMATION_BYTES,
+                true);
+    }
+
+    /// `PUBSUB …`.
+    private Reply describe(List<Bytes> request) throws RefusedException {
+        String subcommand = CommandSpec.lower(request.get(1));
+        List<Bytes> rest = request.subList(2, request.size());
+        return switch (subcommand) {
+            case "channels" -> channels(Topic.CHANNEL, rest);
+            case "shardchannels" -> channels(Topic.SHARD_CHANNEL, rest);
+            case "numsub" -> counts(Topic.CHANNEL, rest);
+            case "shardnumsub" -> counts(Topic.SHARD_CHANNEL, rest);
+            case "numpat" -> new Reply.Int(pubSub.names(Topic.PATTERN).size());
+            default -> throw ClientSession.unknownSubcommand("PUBSUB", request.get(1));
+        };
+    }
+
+    private Reply channels(Topic topic, List<Bytes> patterns) throws RefusedException {
+        if (patterns.size() > 1) {
+            throw RefusedException.syntax();
+        }
+        DataRequests.checkChannels(patterns);
+        List<Reply> found = new ArrayList<>();
+        for (Bytes name : pubSub.names(topic)) {
+            if (patterns.isEmpty() || new Glob(patterns.getFirst()).matches(name)) {
+                found.add(new Reply.Bulk(name));
+            }
+        }
+        return new Reply.Sequence(found);
+    }
+
+    private Reply counts(Topic topic, List<Bytes> channels) {
+        List<Reply> counts = new ArrayList<>();
+        for (Bytes channel : channels) {
+            counts.add(new Reply.Bulk(channel));
+            counts.add(new Reply.Int(pubSub.subscribers(topic, channel)));
+        }
+        return new Reply.Sequence(counts);
+    }
+}

@@ -1,0 +1,162 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.client.ClientRegistry;
+import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.KvCounters;
+import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.route.HostPort;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.route.Topology;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `INFO`: server statistics under Redis's names, for monitoring tools.
+final class ServerInfo {
+    private static final List<String> SECTIONS =
+            List.of(
+                    "server",
+                    "clients",
+                    "memory",
+                    "persistence",
+                    "stats",
+                    "replication",
+                    "cluster",
+                    "keyspace",
+                    "commandstats");
+
+    private final ClientRegistry clients;
+    private final int port;
+    private final ListenerRole role;
+    private final boolean clustered;
+    private final long openedNanos;
+
+    ServerInfo(ClientRegistry clients, KvServerOptions.Listener listener, long nowNanos) {
+        this.clients = clients;
+        this.port = listener.port();
+        this.role = listener.role();
+        this.clustered = listener.role() != ListenerRole.PLAIN;
+        this.openedNanos = nowNanos;
+    }
+
+    /// Whether the answer includes the number of keys.
+    boolean wantsKeyspace(List<String> sections) {
+        return wants(sections, "keyspace");
+    }
+
+    /// Renders the given sections, or all if the list is empty.
+    ///
+    /// @param keys number of keys that this node serves; only used by the section `keyspace`
+    Reply render(List<String> sections, KvCounters counters, Topology topology, long keys) {
+        StringBuilder text = new StringBuilder();
+        for (String section : SECTIONS) {
+            if (wants(sections, section)) {
+                if (!text.isEmpty()) {
+                    text.append("\r\n");
+                }
+                text.append("# ").append(Character.toUpperCase(section.charAt(0)));
+                text.append(section, 1, section.length()).append("\r\n");
+                facts(section, counters, topology, keys)
+                        .forEach((name, value) ->
+                                text.append(name).append(':').append(value).append("\r\n"));
+            }
+        }
+        return Reply.text(text.toString());
+    }
+
+    private static boolean wants(List<String> sections, String section) {
+        boolean isDefault = !section.equals("commandstats");
+        return (isDefault && (sections.isEmpty() || sections.contains("default")))
+                || sections.contains(section)
+                || sections.contains("all")
+                || sections.contains("everything");
+    }
+
+    private Map<String, Object> facts(
+            String section, KvCounters counters, Topology topology, long keys) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        switch (section) {
+            case "server" -> server(facts);
+            case "clients" -> {
+                facts.put("connected_clients", counters.connections());
+                facts.put("maxclients", clients.connectionsMax());
+            }
+            case "memory" -> memory(facts, counters);
+            case "persistence" -> {
+                facts.put("loading", 0);
+                facts.put("aof_enabled", 1);
+            }
+            case "stats" -> stats(facts, counters);
+            case "replication" -> replication(facts, topology);
+            case "cluster" -> facts.put("cluster_enabled", clustered ? 1 : 0);
+            case "keyspace" -> {
+                if (keys > 0) {
+                    facts.put("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
+                }
+            }
+            case "commandstats" -> clients.commandStats().addTo(facts);
+            default -> throw new IllegalStateException("unknown section: " + section);
+        }
+        return facts;
+    }
+
+    private void server(Map<String, Object> facts) {
+        long upSeconds = (System.nanoTime() - openedNanos) / 1_000_000_000;
+        facts.put("redis_version", ClientSession.redisVersion());
+        facts.put("server_name", "quorate");
+        facts.put("redis_mode", clustered ? "cluster" : "standalone");
+        facts.put("os", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+        facts.put("arch_bits", 64);
+        facts.put("java_version", Runtime.version());
+        facts.put("process_id", ProcessHandle.current().pid());
+        facts.put("tcp_port", port);
+        facts.put("uptime_in_seconds", upSeconds);
+        facts.put("uptime_in_days", upSeconds / 86_400);
+    }
+
+    private static void memory(Map<String, Object> facts, KvCounters counters) {
+        Runtime runtime = Runtime.getRuntime();
+        facts.put("used_memory", runtime.totalMemory() - runtime.freeMemory());
+        facts.put("total_heap_memory", runtime.totalMemory());
+        facts.put("max_heap_memory", runtime.maxMemory());
+        facts.put("mem_clients_normal", counters.heldBytes());
+        facts.put("maxmemory", 0);
+        facts.put("maxmemory_policy", "noeviction");
+    }
+
+    private static void stats(Map<String, Object> facts, KvCounters counters) {
+        facts.put("total_connections_received", counters.connectionsAccepted());
+        facts.put("total_commands_processed", counters.commands());
+        facts.put("total_net_input_bytes", counters.bytesIn());
+        facts.put("total_net_output_bytes", counters.bytesOut());
+        facts.put("rejected_connections", counters.connectionsRefused());
+        facts.put("total_reads_processed", counters.reads());
+        facts.put("total_writes_processed", counters.writes());
+        facts.put("total_error_replies", counters.errors());
+        facts.put("total_moved_replies", counters.moved());
+        facts.put("total_unknown_replies", counters.unknown());
+    }
+
+    private void replication(Map<String, Object> facts, Topology topology) {
+        if (!clustered) {
+            facts.put("role", "master");
+            facts.put("connected_slaves", 0);
+            return;
+        }
+        Topology.Node self = topology.self(role);
+        Topology.Node master = topology.masterOf(self);
+        if (master != null && master.address() != null) {
+            HostPort address = master.address();
+            facts.put("role", "slave");
+            facts.put("master_host", address.host());
+            facts.put("master_port", address.port());
+            facts.put("master_link_status", master.linkUp() ? "up" : "down");
+            facts.put("connected_slaves", 0);
+            return;
+        }
+        List<Topology.Node> replicas = topology.replicasOf(self);
+        facts.put("role", "master");
+        facts.put("connected_slaves", replicas.size());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.kv.handler;
+
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+
+import dev.quorate.kv.handler.CommandPlanner.Call;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.InTransaction;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.Plan;
+import java.util.List;
+
+/// The commands that begin, guard and end a [dev.quorate.kv.client.Transaction].
+final class TransactionCommands {
+    private static final CommandFamily<CommandPlanner> TRANSACTIONS =
+            new CommandFamily<>(CommandGroup.TRANSACTIONS);
+
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
+            List.of(
+                    TRANSACTIONS
+                            .command("discard", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc("2.0.0", "O(N)", "Forgets the commands since MULTI.")
+                            .runs(call -> call.transaction().discard(call.server().memory())),
+                    TRANSACTIONS
+                            .command("exec", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .alsoIn(AclCategory.SLOW)
+                            .notIn(AclCategory.FAST)
+                            .doc("1.2.0", "O(N)", "Executes the commands since MULTI as one.")
+                            .differs(
+                                    "All keys must be in one slot, also of clients without cluster"
+                                            + " support.")
+                            .runs(TransactionCommands::execute),
+                    TRANSACTIONS
+                            .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc("1.2.0", "O(N)", "Begins a transaction.")
+                            .differs("Up to 1 MiB of commands with keys.")
+                            .runs(call -> call.transaction().begin()),
+                    TRANSACTIONS
+                            .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .doc("2.2.0", "O(N)", "Forgets the watched keys.")
+                            .runs(call -> call.transaction().unwatch(call.server().memory())),
+                    TRANSACTIONS
+                            .command("watch", -2, NOSCRIPT, LOADING, STALE, FAST)
+                            .keys(1, -1)
+                            .inTransaction(InTransaction.CONTROLS)
+                            .doc(
+                                    "2.2.0",
+                                    "O(N)",
+                                    "Lets the next EXEC fail if one of these keys changes.")
+                            .differs(
+                                    "A key that has its earlier value and expiry again counts as"
+                                            + " unchanged.")
+                            .runs(TransactionCommands::watch));
+
+    private TransactionCommands() {}
+
+    private static Plan execute(Call call) throws RefusedException {
+        CommandDispatcher server = call.server();
+        return call.transaction()
+                .execute(
+                        call.session(),
+                        server.clients().users(),
+                        server.permissions(call.session()),
+                        server.memory());
+    }
+
+    private static Plan watch(Call call) throws RefusedException {
+        return call.transaction()
+                .watch(call.spec(), call.request(), call.server().route(), call.server().memory());
+    }
+}

@@ -1,0 +1,235 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.Blocking;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.StreamReading;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.types.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A command such as `BLPOP` or `XREAD`, which is tried again when its keys have elements, until it
+/// succeeds or its time is over. The group itself never waits with a write.
+final class WaitingCommand {
+    /// Memory reserved for an answer: much less than the largest one, because many clients may
+    /// wait.
+    private static final long ANSWER_BYTES = 16 << 10;
+
+    /// Longest time for one query; a leader that was killed does not answer.
+    private static final Duration QUERY = Duration.ofSeconds(5);
+
+    private static final long FOREVER_SECONDS = 1L << 32;
+
+    private static final long RETRY_NANOS = 100_000_000;
+
+    private final CommandSpec spec;
+    private final int slot;
+    private final DataCall call;
+
+    /// Present for commands on streams.
+    private volatile @Nullable StreamReading reading;
+
+    private final long timeoutNanos;
+    private final ShardRoute route;
+    private final long startNanos;
+    private final CompletableFuture<Reply> answer = new CompletableFuture<>();
+
+    /// Whether the command was executed and has found nothing.
+    private volatile boolean hasWaited;
+
+    private WaitingCommand(
+            CommandSpec spec,
+            int slot,
+            DataCall call,
+            @Nullable StreamReading reading,
+            long timeoutNanos,
+            ShardRoute route) {
+        this.spec = spec;
+        this.slot = slot;
+        this.call = call;
+        this.reading = reading;
+        this.timeoutNanos = timeoutNanos;
+        this.route = route;
+        this.startNanos = route.scheduler().nanos();
+    }
+
+    /// Plans a command, which may be one that waits.
+    ///
+    /// @param plan executes it without waiting
+    static Plan plan(CommandSpec spec, List<Bytes> request, Plan.OnShard plan, ShardRoute route)
+            throws RefusedException {
+        if (!spec.has(CommandFlag.BLOCKING)) {
+            return plan;
+        }
+        DataCall call =
+                switch (plan) {
+                    case Plan.Write(_, KvWrite.Call(DataCall write)) -> write;
+                    case Plan.Read(_, KvQuery.Call(DataCall read)) -> read;
+                    default -> throw new IllegalStateException("a command that cannot wait");
+                };
+        StreamReading reading = spec.reading(request);
+        if (reading != null && !reading.waits()) {
+            return plan;
+        }
+        boolean isFirst = spec.dispatch().blocking() == Blocking.ON_COUNTED_KEYS;
+        long nanos =
+                reading == null
+                        ? timeoutNanos(isFirst ? request.get(1) : request.getLast())
+                        : timeoutNanos(reading.blockMillis());
+        int slot = plan.slot();
+        return new Plan.Exclusive(
+                () -> {
+                    WaitingCommand command =
+                            new WaitingCommand(spec, slot, call, reading, nanos, route);
+                    if (reading != null && reading.readsAfterLast()) {
+                        command.await();
+                    } else {
+                        command.attempt(call);
+                    }
+                    return command.answer;
+                },
+                ANSWER_BYTES,
+                true);
+    }
+
+    private static long timeoutNanos(long millis) {
+        return millis == 0 || millis > FOREVER_SECONDS * 1_000
+                ? Long.MAX_VALUE
+                : TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    private static long timeoutNanos(Bytes text) throws RefusedException {
+        double seconds;
+        try {
+            seconds = Double.parseDouble(text.toUtf8());
+        } catch (NumberFormatException e) {
+            seconds = Double.NaN;
+        }
+        if (Double.isNaN(seconds) || seconds > FOREVER_SECONDS) {
+            throw RefusedException.because("ERR timeout is not a float or out of range");
+        }
+        if (seconds < 0) {
+            throw RefusedException.because("ERR timeout is negative");
+        }
+        return seconds == 0 ? Long.MAX_VALUE : Math.max(1, (long) (seconds * 1e9));
+    }
+
+    /// Executes the command, unless the client has gone.
+    private void attempt(DataCall attempted) {
+        if (!answer.isDone()) {
+            CompletableFuture<Reply> asked =
+                    spec.has(CommandFlag.READONLY)
+                            ? route.read(slot, new KvQuery.Call(attempted), false)
+                            : route.write(slot, new KvWrite.Call(attempted));
+            var _ = asked.thenAccept(reply -> attempted(attempted, reply));
+        }
+    }
+
+    private void attempted(DataCall attempted, Reply reply) {
+        boolean isEmpty = reply instanceof Reply.NoSequence || reply instanceof Reply.Nil;
+        if (isEmpty) {
+            hasWaited = true;
+            await();
+        } else if (hasWaited && ShardRoute.isTemporary(reply) && leftNanos() > 0) {
+            later(() -> attempt(attempted));
+        } else if (hasWaited && ShardRoute.isTemporary(reply)) {
+            await(); // replies that the time is over
+
+        } else {
+            answer.complete(reply);
+        }
+    }
+
+    private void later(Runnable action) {
+        long delay = Math.clamp(leftNanos(), 0, RETRY_NANOS);
+        route.scheduler().after(delay, action);
+    }
+
+    private long leftNanos() {
+        return timeoutNanos - (route.scheduler().nanos() - startNanos);
+    }
+
+    /// Waits until an attempt may succeed. The first query for `XREAD … $` is answered at once.
+    private void await() {
+        StreamReading wanted = reading;
+        boolean isFirst = wanted != null && wanted.readsAfterLast();
+        long left = isFirst ? Long.MAX_VALUE : leftNanos();
+        if (left <= 0) {
+            answer.complete(new Reply.NoSequence());
+            return;
+        }
+        CompletableFuture<Reply> ready =
+                route.await(
+                        slot,
+                        new KvQuery.Call(awaited()),
+                        Duration.ofNanos(Math.min(left, QUERY.toNanos())));
+        // unlike a callback for each query, this leaves nothing behind in an answer that is far off
+        var _ = CompletableFuture.anyOf(answer, ready).whenComplete((_, _) -> ready.cancel(false));
+        var _ = ready.thenAccept(reply -> awaited(reply));
+    }
+
+    private DataCall awaited() {
+        StreamReading wanted = reading;
+        return wanted == null ? call : new DataCall(slot, wanted.waiting(), call.valueBytesMax());
+    }
+
+    private void awaited(@Nullable Reply reply) {
+        StreamReading wanted = reading;
+        boolean isFirst = wanted != null && wanted.readsAfterLast();
+        if (reply instanceof Reply.AnyError
+                && (Reply.Unserved.Cause.REDIRECTED.explains(reply)
+                        || (isFirst && (leftNanos() <= 0 || !ShardRoute.isTemporary(reply))))) {
+            answer.complete(reply);
+        } else if (reply instanceof Reply.AnyError) {
+            // the query's time is over, or there is no leader
+            later(this::await);
+        } else if (reply instanceof Reply.Keyed) {
+            answer.complete(reply);
+        } else if (reply instanceof Reply.Sequence(List<Reply> ids)) {
+            readAfter(ids);
+        } else {
+            attempt(reply instanceof Reply.Bulk(Bytes key) ? forKey(key) : call);
+        }
+    }
+
+    /// The last entries of the streams are known: begins to read after them.
+    private void readAfter(List<Reply> ids) {
+        StreamReading before = reading;
+        if (before != null) {
+            List<Bytes> found = new ArrayList<>();
+            ids.forEach(id -> found.add(id instanceof Reply.Bulk(Bytes text) ? text : Bytes.EMPTY));
+            StreamReading changed = before.after(found);
+            reading = changed;
+            attempt(new DataCall(slot, changed.withoutWaiting(), call.valueBytesMax()));
+        }
+    }
+
+    /// The command for one of its keys only: others may have values of another type by now.
+    private DataCall forKey(Bytes key) {
+        boolean hasTarget = spec.dispatch().blocking() == Blocking.ON_SOURCE;
+        if (hasTarget || reading != null) {
+            return call;
+        }
+        List<Bytes> words = call.words();
+        boolean isCounted = spec.dispatch().blocking() == Blocking.ON_COUNTED_KEYS;
+        List<Bytes> changed = new ArrayList<>(words.subList(0, isCounted ? 2 : 1));
+        if (isCounted) {
+            changed.add(Bytes.utf8("1"));
+        }
+        int lastKey = (isCounted ? 2 : 0) + spec.keys(words).size();
+        changed.add(key);
+        changed.addAll(words.subList(lastKey + 1, words.size()));
+        return new DataCall(slot, changed, call.valueBytesMax());
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What commands on collections have in common: the check of types, the number of elements, and the
+/// limits of one command.
+public final class Elements {
+    /// The reply to a command on a key of another type.
+    public static final Reply WRONG_TYPE = wrongType().reply();
+
+    /// Most elements that one command moves or stores, besides those in its arguments.
+    public static final int MOVED_MAX = 100_000;
+
+    private static final long MOVED_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+
+    private final Keyspace keys;
+
+    public Elements(Keyspace keys) {
+        this.keys = keys;
+    }
+
+    /// The collection of a key; null if there is none.
+    ///
+    /// @throws RefusedWrite if the key has another type
+    public @Nullable Cell find(Bytes key, byte kind, long now) {
+        Cell cell = keys.live(key, now);
+        if (cell != null && cell.kind() != kind) {
+            throw wrongType();
+        }
+        return cell;
+    }
+
+    public static RefusedWrite wrongType() {
+        return new RefusedWrite(
+                "WRONGTYPE Operation against a key holding the wrong kind of value");
+    }
+
+    /// Refuses to write more elements than one command may.
+    public static void checkMoved(long count) {
+        if (count > MOVED_MAX) {
+            throw new LimitExceeded(
+                    "ERR this command can move or store at most " + MOVED_MAX + " elements");
+        }
+    }
+
+    /// Called for each element that a command removes. Beyond [#MOVED_MAX], the limits of the entry
+    /// bound its time and memory.
+    ///
+    /// @param count elements so far
+    public void checkTaken(long count) {
+        if (count > MOVED_MAX && keys.semantics().honoursCounts()) {
+            keys.work().check();
+        }
+    }
+
+    /// Stores the number of elements; a collection without any is removed.
+    public void save(Bytes key, Cell cell, long count) {
+        if (count == 0) {
+            keys.remove(key);
+        } else {
+            keys.put(key, cell.ofSize(count));
+        }
+    }
+
+    /// Items of a limited total size.
+    public static final class Collected {
+        public final List<Bytes> items = new ArrayList<>();
+        private long bytes;
+
+        public boolean add(Bytes item) {
+            items.add(item);
+            bytes += Reply.HEADER_BYTES + item.length();
+            if (bytes > MOVED_BYTES_MAX || items.size() > 16 * MOVED_MAX) {
+                throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
+            }
+            return true;
+        }
+
+        /// For elements that the command will write.
+        public boolean addMoved(Bytes item) {
+            checkMoved(items.size() + 1L);
+            if (bytes + Reply.HEADER_BYTES + item.length() > MOVED_BYTES_MAX) {
+                throw new LimitExceeded(
+                        "ERR this command can move or store at most " + MOVED_BYTES_MAX + " bytes");
+            }
+            return add(item);
+        }
+
+        /// For elements that have a value besides their name.
+        public boolean addMoved(Bytes name, Bytes value) {
+            bytes += value.length();
+            return addMoved(name);
+        }
+
+        public Reply reply() {
+            return new Reply.Sequence(bulks(items));
+        }
+    }
+
+    public static List<Reply> bulks(List<Bytes> items) {
+        List<Reply> bulks = new ArrayList<>(items.size());
+        items.forEach(item -> bulks.add(new Reply.Bulk(item)));
+        return bulks;
+    }
+}

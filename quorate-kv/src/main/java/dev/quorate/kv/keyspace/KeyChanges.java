@@ -1,0 +1,168 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.kv.command.KeyChange;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.service.Change;
+import dev.quorate.service.ChangeHistory;
+import dev.quorate.service.KeyHistory;
+import dev.quorate.service.WatchRequest;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The latest changes of a group's keys, their events, and messages. They become visible when their
+/// entry is written.
+public final class KeyChanges {
+    /// Small, because a node may have a thousand groups.
+    private static final int BYTES_MAX = 64 << 10;
+
+    private KeyHistory history = new KeyHistory(0, BYTES_MAX);
+    private Recent changes = new Recent(history.recent());
+    private Recent events = new Recent(0, BYTES_MAX);
+    private Recent messages = new Recent(0, ChangeHistory.BYTES_MAX);
+    private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
+    private long index;
+    private long stampMicros;
+
+    /// Size of the values that the entry has set so far, as far as they are reported.
+    private long valueBytes;
+
+    /// A history, and what was not written yet.
+    private static final class Recent {
+        private final List<Change> unwritten = new ArrayList<>();
+        private final ChangeHistory history;
+
+        Recent(long appliedIndex, int bytesMax) {
+            this(new ChangeHistory(appliedIndex, bytesMax));
+        }
+
+        Recent(ChangeHistory history) {
+            this.history = history;
+        }
+
+        void truncate(int size) {
+            unwritten.subList(size, unwritten.size()).clear();
+        }
+
+        void written(long writtenIndex) {
+            for (Change change : unwritten) {
+                if (change.index() <= writtenIndex) {
+                    history.add(change);
+                }
+            }
+            unwritten.clear();
+        }
+    }
+
+    /// Starts again: the changes up to an index are not known.
+    public void begin(long appliedIndex) {
+        history = new KeyHistory(appliedIndex, BYTES_MAX);
+        changes = new Recent(history.recent());
+        events = new Recent(appliedIndex, BYTES_MAX);
+        messages = new Recent(appliedIndex, ChangeHistory.BYTES_MAX);
+    }
+
+    /// The following changes belong to this entry.
+    public void next(long entryIndex, long entryMicros) {
+        index = entryIndex;
+        stampMicros = entryMicros;
+        cause = _ -> List.of(KeyEvent.EXPIRED);
+        valueBytes = 0;
+    }
+
+    /// The following changes are made by a command of the entry. Those before it are expired keys.
+    void emits(Function<Bytes, List<KeyEvent>> eventsOfKey) {
+        cause = eventsOfKey;
+    }
+
+    /// The numbers of unwritten changes, events and messages at some moment.
+    record Position(int changes, int events, int messages) {}
+
+    Position position() {
+        return new Position(
+                changes.unwritten.size(), events.unwritten.size(), messages.unwritten.size());
+    }
+
+    /// Drops what the present entry has added since.
+    void rollBack(Position to) {
+        changes.truncate(to.changes());
+        events.truncate(to.events());
+        messages.truncate(to.messages());
+    }
+
+    void set(Bytes key, Cell cell) {
+        boolean isReported = !cell.isCollection() && valueBytes <= BYTES_MAX;
+        Bytes content = isReported ? KeyChange.set(cell.value()) : KeyChange.SET_LARGE;
+        valueBytes += content.length();
+        add(key, content, cause.apply(key));
+    }
+
+    void removed(Bytes key) {
+        List<KeyEvent> caused = cause.apply(key);
+        add(
+                key,
+                KeyChange.REMOVED,
+                (caused.isEmpty() ? KeyEvent.DEL : caused.getFirst()).ofRemoval());
+    }
+
+    /// The present entry removes keys of a vShard that another group owns.
+    public void removed(VShardId vshard) {
+        history.removed(vshard, index);
+    }
+
+    /// Starts to send the changes of a vShard to its next owner.
+    public KeyHistory.Export export(VShardId vshard, ShardedStateMachine.Move move) {
+        return history.export(vshard, move);
+    }
+
+    /// The present entry carries a part of another group's [#export].
+    public void receive(Bytes part) {
+        history.receive(part, index);
+    }
+
+    private void add(Bytes key, Bytes content, List<KeyEvent> caused) {
+        changes.unwritten.add(new Change(index, stampMicros, key, content));
+        if (!caused.isEmpty()) {
+            String names =
+                    caused.size() == 1
+                            ? caused.getFirst().text()
+                            : caused.stream().map(KeyEvent::text).collect(Collectors.joining(","));
+            events.unwritten.add(new Change(index, stampMicros, key, Bytes.utf8(names)));
+        }
+    }
+
+    /// A message to the subscribers of a channel.
+    void published(Bytes channel, PublishedMessage message) {
+        messages.unwritten.add(new Change(index, stampMicros, channel, message.encode()));
+    }
+
+    /// The entries up to an index were written; later ones are applied again.
+    public void written(long writtenIndex) {
+        changes.written(writtenIndex);
+        events.written(writtenIndex);
+        messages.written(writtenIndex);
+    }
+
+    /// The encoded report that a query wants; null for another query.
+    ///
+    /// @throws dev.quorate.api.NotYet if nothing has changed
+    public @Nullable Bytes report(KvQuery query, long applied) {
+        return switch (query) {
+            case KvQuery.Changes(Bytes key, long after) ->
+                    changes.history.after(after, key.isEmpty() ? null : key, applied).encode();
+            case KvQuery.Follow(Bytes key, WatchRequest request) ->
+                    history.next(key, request, applied).encode();
+            case KvQuery.Events(long after) -> events.history.after(after, null, applied).encode();
+            case KvQuery.Messages(long after) ->
+                    messages.history.after(after, null, applied).encode();
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,619 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.engine.Engine;
+import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keys of a group: the rows of the engine, overlaid with the changes of the batch that is being
+/// applied.
+///
+/// Data rows, expiry rows, the number of keys and the applied position are written together, so
+/// that they are always consistent (rule R3). Not thread-safe.
+public final class Keyspace {
+    /// Largest total size of the values that one [#sweepFields] reads.
+    private static final long FIELD_BYTES_MAX = 8L << 20;
+
+    private final Engine engine;
+    private final Rows rows;
+    private final Map<Bytes, Optional<Cell>> changed = new HashMap<>();
+    private final KeyChanges changes;
+    private final List<RowObserver> observers = new ArrayList<>();
+    private final FieldChanges fields;
+    private final Work work = new Work();
+    private final CollectionStamps stamps = new CollectionStamps();
+    private final ReceivedShards received = new ReceivedShards();
+    private WriteSet pending = new WriteSet();
+    private Status status;
+    private Semantics semantics = Semantics.LATEST;
+    private long lastWrite;
+    private long writtenBytes;
+
+    /// Lower bound of the first expiry; may be too low while `inexact`.
+    private long firstExpiryMicros;
+
+    private boolean inexact;
+
+    /// Whether a vShard is being loaded or removed.
+    private boolean isMoving;
+
+    /// Whether fields of removed hashes remain.
+    private boolean hasRemains;
+
+    /// Whether the last entry has loaded or removed elements. The next one then looks for remains,
+    /// and so must a reopened machine: a tick of cluster version 3 depends on [#hasRemains].
+    private boolean isSweepDue;
+
+    /// Log time of the entry that is being applied; 0 between entries.
+    private long entryMicros;
+
+    /// Whether the last write was in the middle of an entry.
+    private boolean isPartlyWritten;
+
+    /// Whether a removed key has another name now.
+    private boolean keepsElements;
+
+    /// Opens the keys in one generation of a group's rows.
+    ///
+    /// @param changes receives every change of a key
+    public Keyspace(Engine engine, Rows rows, KeyChanges changes) {
+        this.changes = changes;
+        this.engine = engine;
+        this.rows = rows;
+        this.fields = new FieldChanges(engine);
+        this.status = storedStatus();
+        this.firstExpiryMicros = seekExpiry(0);
+        received.begin(remembered(), firstExpiryMicros);
+        findRemains();
+    }
+
+    private void findRemains() {
+        isSweepDue = Objects.equals(timestamp(status.stampMicros()), engine.get(rows.sweepDue()));
+        hasRemains = isSweepDue || !remains(1).isEmpty();
+    }
+
+    private static Bytes timestamp(long micros) {
+        return new BytesWriter().i64(micros).finish();
+    }
+
+    /// Begins an entry, which [#applied] ends. What is written in between becomes durable only with
+    /// the rest of the entry (rule R3).
+    public void beginEntry(long stampMicros) {
+        entryMicros = stampMicros;
+        if (isSweepDue) {
+            isSweepDue = false;
+            pending.remove(rows.sweepDue());
+        }
+    }
+
+    /// Whether a [#write] must follow before the engine can take the entry.
+    public boolean isPartlyWritten() {
+        return isPartlyWritten;
+    }
+
+    /// Sets the rules for the next write or query.
+    public void follow(Semantics rules) {
+        semantics = rules;
+    }
+
+    /// The rules of the present entry or query.
+    public Semantics semantics() {
+        return semantics;
+    }
+
+    /// Counts what the present entry or query reads and writes.
+    public Work work() {
+        return work;
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    /// Log time of the first expiry, or [Cell#NEVER]. Exact between batches.
+    public long firstExpiryMicros() {
+        return firstExpiryMicros;
+    }
+
+    /// Number of the engine's write that contained the last batch.
+    public long lastWrite() {
+        return lastWrite;
+    }
+
+    /// Total size of all writes, in bytes.
+    public long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /// The value of a key, or null if there is none or it has expired by `micros`.
+    public @Nullable Cell live(Bytes key, long micros) {
+        Cell cell = stored(key);
+        work.row(cell == null || cell.isCollection() ? 0 : cell.value().length());
+        return cell != null && cell.liveAt(micros) ? cell : null;
+    }
+
+    public void put(Bytes key, Cell cell) {
+        Cell old = stored(key);
+        if (old == null) {
+            status = new Status(status.index(), status.stampMicros(), status.keys() + 1);
+        }
+        if (old == null || old.expiryMicros() != cell.expiryMicros()) {
+            dropExpiry(key, old);
+            if (cell.expires()) {
+                pending.put(rows.expiry(cell.expiryMicros(), key), Bytes.EMPTY);
+                firstExpiryMicros =
+                        Math.min(firstExpiryMicros, received.stored(key, cell.expiryMicros()));
+            }
+        }
+        if (!isMoving
+                && old != null
+                && old.isCollection()
+                && !(cell.isCollection() && cell.stamp() == old.stamp())) {
+            leaveFields(key, old);
+        }
+        Bytes row = rows.data(key);
+        Bytes content = cell.encode();
+        work.write(row, content.length());
+        pending.put(row, content);
+        changed.put(key, Optional.of(cell));
+        if (!isMoving) {
+            changes.set(key, cell);
+        }
+    }
+
+    /// Stores or removes a row of a vShard that comes from another group. That changes no key.
+    ///
+    /// @param suffix see [Rows#suffix]
+    /// @param value null to remove it
+    public void load(Bytes suffix, @Nullable Bytes value) {
+        Bytes row = rows.withSuffix(suffix);
+        if (!Rows.isData(suffix)) {
+            change(row, value);
+            hasRemains = true; // perhaps: the next sweep finds out
+            if (!isSweepDue) {
+                isSweepDue = true;
+                pending.put(rows.sweepDue(), timestamp(entryMicros));
+            }
+            return;
+        }
+        isMoving = true;
+        if (value == null) {
+            remove(Rows.keyOfData(row));
+        } else {
+            put(Rows.keyOfData(row), Cell.decode(value));
+        }
+        isMoving = false;
+    }
+
+    /// Removes some rows of a vShard that belongs to another group now.
+    ///
+    /// @return whether there may be more
+    public boolean removeShard(VShardId vshard, int max) {
+        // the scans do not include unwritten changes
+        write();
+        List<Bytes> some = new ArrayList<>();
+        for (byte kind : Rows.SHARD_KINDS) {
+            if (some.size() < max) {
+                engine.scan(
+                        rows.shardFrom(kind, vshard.value()),
+                        rows.shardFrom(kind, vshard.value() + 1),
+                        (row, _) -> {
+                            some.add(Rows.suffix(row));
+                            return some.size() < max;
+                        });
+            }
+        }
+        some.forEach(suffix -> load(suffix, null));
+        return some.size() == max;
+    }
+
+    /// The following changes of keys have this event.
+    public void emits(KeyEvent event) {
+        emits(_ -> List.of(event));
+    }
+
+    /// The same for events that depend on the key.
+    public void emits(Function<Bytes, List<KeyEvent>> eventsOfKey) {
+        changes.emits(eventsOfKey);
+    }
+
+    /// Executes a write. If it exceeds a limit, its rows, events and messages are discarded; those
+    /// of earlier entries of the batch, and the removal of expired keys, remain.
+    public Reply atomically(Supplier<Reply> write) {
+        Status statusBefore = status;
+        long expiryBefore = firstExpiryMicros;
+        boolean hadRemains = hasRemains;
+        KeyChanges.Position position = changes.position();
+        pending.setSavepoint();
+        try {
+            return write.get();
+        } catch (LimitExceeded limit) {
+            pending.rollBack().forEach(this::reread);
+            changes.rollBack(position);
+            status = statusBefore;
+            firstExpiryMicros = expiryBefore;
+            hasRemains = hadRemains;
+            throw limit;
+        } finally {
+            pending.releaseSavepoint();
+        }
+    }
+
+    /// Makes reads of a row agree with the unwritten changes again.
+    private void reread(Bytes row) {
+        Optional<Bytes> change = pending.rows().get(row);
+        if (Rows.isData(Rows.suffix(row))) {
+            if (change == null) {
+                changed.remove(Rows.keyOfData(row));
+            } else {
+                changed.put(Rows.keyOfData(row), change.map(Cell::decode));
+            }
+        } else if (change == null) {
+            fields.forget(row);
+        } else {
+            fields.set(row, change.orElse(null));
+        }
+    }
+
+    /// Sends a message to the subscribers of a channel.
+    public void publish(Bytes channel, PublishedMessage message) {
+        work.publish(channel.length() + message.content().length());
+        changes.published(channel, message);
+    }
+
+    /// Reports every row that is written from now on.
+    public void observe(RowObserver observer) {
+        observers.add(observer);
+    }
+
+    public void ignore(RowObserver observer) {
+        observers.remove(observer);
+    }
+
+    public void remove(Bytes key) {
+        Cell old = stored(key);
+        if (old == null) {
+            return;
+        }
+        dropExpiry(key, old);
+        if (old.isCollection() && !isMoving && !keepsElements) {
+            leaveFields(key, old);
+        }
+        Bytes row = rows.data(key);
+        work.write(row, 0);
+        pending.remove(row);
+        changed.put(key, Optional.empty());
+        if (!isMoving) {
+            changes.removed(key);
+        }
+        status = new Status(status.index(), status.stampMicros(), status.keys() - 1);
+    }
+
+    /// A stamp for a new collection: see [CollectionStamps].
+    public long newStamp(long micros) {
+        return newStamps(micros, 1);
+    }
+
+    /// The first of some consecutive stamps.
+    public long newStamps(long micros, int count) {
+        return stamps.next(micros, count);
+    }
+
+    /// Gives a key another name in the same slot. The elements of a collection stay as they are.
+    public void rename(Bytes from, Bytes to, Cell cell) {
+        put(to, cell);
+        keepsElements = true;
+        remove(from);
+        keepsElements = false;
+    }
+
+    /// The value of a field; null if there is none.
+    public @Nullable Bytes field(Bytes key, Cell hash, Bytes name) {
+        Bytes value = fields.get(fieldRow(key, hash, name));
+        work.row(value == null ? 0 : value.length());
+        return value;
+    }
+
+    /// Sets a field. The caller also puts the hash, with the new number of fields.
+    public void putField(Bytes key, Cell hash, Bytes name, Bytes value) {
+        change(fieldRow(key, hash, name), value);
+    }
+
+    /// Removes a field, as [#putField].
+    public void removeField(Bytes key, Cell hash, Bytes name) {
+        change(fieldRow(key, hash, name), null);
+    }
+
+    /// Changes a row of a vShard that is no data row.
+    private void change(Bytes row, @Nullable Bytes value) {
+        work.write(row, value == null ? 0 : value.length());
+        if (value == null) {
+            pending.remove(row);
+        } else {
+            pending.put(row, value);
+        }
+        fields.set(row, value);
+    }
+
+    private Bytes fieldRow(Bytes key, Cell hash, Bytes name) {
+        return rows.field(KeySlot.vshardOf(key.toByteArray()).value(), hash.stamp(), name);
+    }
+
+    /// Visits the fields of a hash, by name. The visitor must not change any.
+    ///
+    /// @param from the first name, if it exists
+    /// @throws RefusedWrite if the entry has no steps left; a command visits before it changes
+    public void visitFields(Bytes key, Cell hash, Bytes from, KeyVisitor visitor) {
+        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
+        fields.scan(
+                rows.field(vshard, hash.stamp(), from),
+                rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
+                (row, value) -> visit(row, value, visitor));
+    }
+
+    /// Like [#visitFields], from the last name before `before` to the first.
+    ///
+    /// @param before null to begin with the last name
+    public void visitFieldsBack(Bytes key, Cell hash, @Nullable Bytes before, KeyVisitor visitor) {
+        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
+        fields.scanBack(
+                rows.field(vshard, hash.stamp(), Bytes.EMPTY),
+                before == null
+                        ? rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY)
+                        : rows.field(vshard, hash.stamp(), before),
+                (row, value) -> visit(row, value, visitor));
+    }
+
+    private boolean visit(Bytes row, Bytes value, KeyVisitor visitor) {
+        work.nextRow(row.length() + value.length());
+        return visitor.key(Rows.nameOfField(row), value);
+    }
+
+    /// Leaves the fields of a removed hash to [#sweepFields]: there may be very many.
+    private void leaveFields(Bytes key, Cell hash) {
+        removeFieldsLater(key, hash, Bytes.EMPTY);
+        if (hash.kind() == Cell.SORTED_SET) {
+            removeFieldsLater(key, hash.byScore(), Bytes.EMPTY);
+        }
+    }
+
+    /// Leaves the fields whose names begin with `start` to [#sweepFields].
+    public void removeFieldsLater(Bytes key, Cell hash, Bytes start) {
+        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
+        pending.put(rows.remains(vshard, hash.stamp(), start), Bytes.EMPTY);
+        hasRemains = true;
+    }
+
+    /// Whether [#sweepFields] has something to do.
+    public boolean hasRemains() {
+        return hasRemains;
+    }
+
+    /// Removes at most `max` fields of removed hashes.
+    public void sweepFields(int max) {
+        if (!hasRemains) {
+            return;
+        }
+        // the scans do not include unwritten changes
+        write();
+        List<Bytes> hashes = remains(max + 1);
+        int left = max;
+        long[] leftBytes = {FIELD_BYTES_MAX};
+        int done = 0;
+        while (done < hashes.size() && done < max && left > 0 && leftBytes[0] > 0) {
+            Bytes hash = hashes.get(done);
+            int limit = left;
+            List<Bytes> fields = new ArrayList<>();
+            engine.scan(
+                    rows.remainsStart(hash),
+                    rows.remainsStop(hash),
+                    (row, value) -> {
+                        fields.add(row);
+                        leftBytes[0] -= value.length();
+                        return fields.size() < limit && leftBytes[0] > 0;
+                    });
+            fields.forEach(pending::remove);
+            left -= fields.size();
+            if (left > 0 && leftBytes[0] > 0) {
+                pending.remove(hash);
+                done++;
+            }
+        }
+        hasRemains = done < hashes.size();
+    }
+
+    private List<Bytes> remains(int max) {
+        List<Bytes> hashes = new ArrayList<>();
+        engine.scan(
+                rows.remainsFrom(),
+                rows.remainsEnd(),
+                (row, _) -> {
+                    hashes.add(row);
+                    return hashes.size() < max;
+                });
+        return hashes;
+    }
+
+    /// Visits the written keys of a vShard in order, expired ones included.
+    ///
+    /// @param from the first key, if it exists
+    public void visit(int vshard, Bytes from, KeyVisitor visitor) {
+        engine.scan(
+                rows.dataFrom(vshard, from),
+                rows.dataFrom(vshard + 1, Bytes.EMPTY),
+                (row, value) -> visitor.key(Rows.keyOfData(row), value));
+    }
+
+    /// Receives keys, or names of fields.
+    public interface KeyVisitor {
+        /// Receives a key and the value of its row, and returns whether to continue.
+        boolean key(Bytes key, Bytes row);
+    }
+
+    /// Removes at most `max` keys that have expired by `micros`, earliest first; none of a vShard
+    /// that is being received.
+    public void sweep(long micros, int max) {
+        if (firstExpiryMicros > micros) {
+            return;
+        }
+        // the scan does not include unwritten changes
+        write();
+        if (firstExpiryMicros > micros) {
+            return;
+        }
+        List<Bytes> due = expired(micros, max);
+        due.stream().limit(max).map(Rows::keyOf).forEach(this::remove);
+        firstExpiryMicros = due.size() > max ? Rows.expiryOf(due.get(max)) : seekExpiry(micros + 1);
+        inexact = false;
+    }
+
+    /// The first written expiry rows that [#sweep] would handle; one more than `max` at most.
+    public List<Bytes> expired(long micros, int max) {
+        List<Bytes> due = new ArrayList<>();
+        engine.scan(
+                rows.expiryFrom(firstExpiryMicros),
+                rows.expiryFrom(micros + 1),
+                (row, _) -> {
+                    if (!received.contains(Rows.keyOf(row))) {
+                        due.add(row);
+                    }
+                    return due.size() <= max;
+                });
+        return due;
+    }
+
+    /// Stores a result that a client may request again.
+    public void remember(Bytes name, Bytes result) {
+        pending.put(rows.remembered(name), result);
+    }
+
+    public void forget(Bytes name) {
+        pending.remove(rows.remembered(name));
+    }
+
+    /// All stored results, as of the last [#write].
+    public List<Remembered> remembered() {
+        List<Remembered> all = new ArrayList<>();
+        engine.scan(
+                rows.rememberedFrom(),
+                rows.rememberedEnd(),
+                (row, result) -> all.add(new Remembered(Rows.nameOf(row), result)));
+        return all;
+    }
+
+    /// Visits the records of vShards that have moved, each with the result of its last step.
+    public void visitShardRows(BiConsumer<ShardRow, Bytes> visitor) {
+        engine.scan(
+                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT})),
+                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT + 1})),
+                (row, result) -> {
+                    Bytes name = Rows.nameOf(row);
+                    if (ShardRow.isOne(name)) {
+                        visitor.accept(ShardRow.of(name), result);
+                    }
+                    return true;
+                });
+    }
+
+    /// An entry has replaced results, perhaps those that say which vShards are being received.
+    public void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
+        long expiryMicros = received.replaced(obsolete, next, firstExpiryMicros);
+        inexact |= expiryMicros < firstExpiryMicros;
+        firstExpiryMicros = Math.min(firstExpiryMicros, expiryMicros);
+    }
+
+    /// Sets the last entry whose effects are complete.
+    public void applied(long index, long stampMicros) {
+        entryMicros = 0;
+        status = new Status(index, stampMicros, status.keys());
+    }
+
+    /// Writes all changes together with the applied position.
+    public void write() {
+        pending.put(rows.status(), status.encode());
+        pending.after(lastWrite);
+        isPartlyWritten = entryMicros != 0;
+        pending.partial(isPartlyWritten);
+        writtenBytes += pending.bytes();
+        work.written();
+        lastWrite = engine.write(pending);
+        for (RowObserver observer : observers) {
+            pending.rows().forEach(observer::changed);
+        }
+        pending = new WriteSet();
+        changed.clear();
+        fields.clear();
+        if (inexact) {
+            firstExpiryMicros = seekExpiry(firstExpiryMicros);
+            inexact = false;
+        }
+    }
+
+    /// Discards all unwritten changes.
+    public void undo() {
+        work.written();
+        pending = new WriteSet();
+        changed.clear();
+        fields.clear();
+        status = storedStatus();
+        firstExpiryMicros = seekExpiry(0);
+        received.begin(remembered(), firstExpiryMicros);
+        inexact = false;
+        stamps.undo();
+        entryMicros = 0;
+        findRemains();
+    }
+
+    private Status storedStatus() {
+        Bytes stored = engine.get(rows.status());
+        return stored == null ? Status.NEW : Status.decode(stored);
+    }
+
+    private @Nullable Cell stored(Bytes key) {
+        Optional<Cell> change = changed.get(key);
+        if (change != null) {
+            return change.orElse(null);
+        }
+        Bytes row = engine.get(rows.data(key));
+        return row == null ? null : Cell.decode(row);
+    }
+
+    private void dropExpiry(Bytes key, @Nullable Cell old) {
+        if (old != null && old.expires()) {
+            pending.remove(rows.expiry(old.expiryMicros(), key));
+            inexact |= old.expiryMicros() == firstExpiryMicros;
+        }
+    }
+
+    /// Finds the first expiry from `fromMicros` on. Scanning from the start would be slow: removed
+    /// rows remain there until they are compacted.
+    private long seekExpiry(long fromMicros) {
+        long[] first = {Cell.NEVER};
+        engine.scan(
+                rows.expiryFrom(fromMicros),
+                rows.expiryEnd(),
+                (row, _) -> {
+                    first[0] = Rows.expiryOf(row);
+                    return false;
+                });
+        return first[0];
+    }
+}

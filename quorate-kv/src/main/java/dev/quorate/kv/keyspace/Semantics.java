@@ -1,0 +1,45 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.types.ClusterVersion;
+
+/// The rules of one cluster version. A log entry names its version, so that every build gives it
+/// the same result. Each change of a result is a method here.
+public record Semantics(int version) {
+    /// For queries, which change nothing.
+    public static final Semantics LATEST = new Semantics(ClusterVersion.LATEST);
+
+    /// Whether a [LimitExceeded] ends the entry and discards its writes. Before, it was the error
+    /// of one command.
+    public boolean rollsBackAtLimits() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// Whether a command handles as many elements as it is asked to, or fails. Before, counts were
+    /// reduced to [Elements#MOVED_MAX].
+    public boolean honoursCounts() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// The number of elements that a command with a count handles at most.
+    public long count(long wanted) {
+        return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);
+    }
+
+    /// The reply to a refused command, after which its script or transaction continues.
+    ///
+    /// @throws LimitExceeded if the refusal ends the entry
+    public Reply reply(RefusedWrite refused) {
+        if (refused instanceof LimitExceeded && rollsBackAtLimits()) {
+            throw refused;
+        }
+        return refused.reply();
+    }
+
+    /// The same for an invalid request.
+    public Reply reply(RefusedException refused) {
+        String text = String.valueOf(refused.getMessage());
+        return reply(refused.isLimit() ? new LimitExceeded(text) : new RefusedWrite(text));
+    }
+}

@@ -1,0 +1,121 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.kv.script.LuaInterpreter;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Limits the work of one log entry, so that none holds up its group for long or uses up the memory
+/// of all replicas: a small entry may contain many scripts, or commands on large collections. The
+/// unit of time is a step of the Lua interpreter, about 0.1 microseconds.
+///
+/// Every replica must count the same: only what depends on the entry and the state.
+public final class Work {
+    /// Steps of an entry, and of a script that only reads.
+    public static final long STEPS_MAX = LuaInterpreter.STEPS_MAX;
+
+    /// For starting a script.
+    public static final long SCRIPT = 1_000;
+
+    /// For reading or writing a row by its name.
+    private static final long ROW = 10;
+
+    /// For a row that follows the one before.
+    private static final long NEXT_ROW = 2;
+
+    /// Bytes that are copied or compared in one step.
+    private static final int STEP_BYTES = 64;
+
+    /// Largest size of what an entry has written before its last command.
+    private static final long KEPT_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+
+    private long left = Long.MAX_VALUE;
+
+    /// Sizes of the rows that the entry has written: only the last version of each is kept.
+    private Map<Bytes, Integer> rows = new HashMap<>();
+
+    /// Size of what the entry has written, which is in memory until its end.
+    private long keptBytes;
+
+    /// The same for earlier entries that were not written to the engine yet.
+    private long earlierBytes;
+
+    /// Begins an entry or a query.
+    public void begin(long steps) {
+        left = steps;
+        earlierBytes += keptBytes;
+        keptBytes = 0;
+        rows = rows.isEmpty() ? rows : new HashMap<>();
+    }
+
+    /// Whether a limit applies; queries of clients have none.
+    public boolean isLimited() {
+        return left <= STEPS_MAX;
+    }
+
+    /// Steps that are left, at least 0.
+    public long left() {
+        return Math.max(0, left);
+    }
+
+    public void add(long steps) {
+        left -= steps;
+    }
+
+    /// Counts bytes that are copied or compared.
+    ///
+    /// @param count negative if the range is empty
+    public void bytes(long count) {
+        add(Math.max(0, count) / STEP_BYTES);
+    }
+
+    void row(int bytes) {
+        add(ROW + bytes / STEP_BYTES);
+    }
+
+    /// Counts a row that is written or removed.
+    void write(Bytes row, int valueBytes) {
+        row(valueBytes);
+        Integer before = rows.put(row, valueBytes);
+        keptBytes += row.length() + valueBytes - (before == null ? 0 : before);
+    }
+
+    /// Counts a message to subscribers.
+    void publish(int bytes) {
+        row(bytes);
+        keptBytes += bytes;
+    }
+
+    /// All changes were written or discarded.
+    void written() {
+        earlierBytes = 0;
+    }
+
+    /// Whether a batch of entries has changed so much that it should be written before its end.
+    public boolean isFull() {
+        return earlierBytes + keptBytes > KEPT_BYTES_MAX;
+    }
+
+    void nextRow(int bytes) {
+        add(NEXT_ROW + bytes / STEP_BYTES);
+        check();
+    }
+
+    /// Called before a command changes anything.
+    ///
+    /// @throws LimitExceeded if no steps are left, or too much was written
+    public void check() {
+        if (keptBytes > KEPT_BYTES_MAX) {
+            throw new LimitExceeded(
+                    "ERR a transaction or script can write at most "
+                            + KEPT_BYTES_MAX
+                            + " bytes: divide it into smaller ones");
+        }
+        if (left < 0) {
+            throw new LimitExceeded(
+                    "ERR too much work for one command, script or transaction: divide it into"
+                            + " smaller ones");
+        }
+    }
+}

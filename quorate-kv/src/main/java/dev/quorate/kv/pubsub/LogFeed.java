@@ -1,0 +1,200 @@
+package dev.quorate.kv.pubsub;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.QueryCodec;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.CompactedException;
+import dev.quorate.node.Watch;
+import dev.quorate.service.Change;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Everything of one kind that the logs of all groups contain from now on, such as messages. Each
+/// group's part comes once and in order.
+///
+/// Groups are reached by one of their vShards. If that moves to another group, the feed continues
+/// with another one. Thread-safe.
+final class LogFeed {
+    private static final Duration POSITION = Duration.ofSeconds(1);
+    private static final Executor LATER =
+            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+
+    private final Cluster cluster;
+    private final LongFunction<KvQuery> query;
+    private final Receiver receiver;
+    private final Runnable lost;
+    private final Map<GroupId, Watch> watches = new TreeMap<>();
+
+    /// Where to continue with groups that are not watched now; -1 if that is not known yet. Other
+    /// groups are new.
+    private final Map<GroupId, Long> positions = new TreeMap<>();
+
+    private @Nullable CompletableFuture<Void> ready;
+
+    /// Number of the present start, so that events of earlier ones are recognized.
+    private long run;
+
+    /// Receives what a group's log contains, on one thread per group.
+    interface Receiver {
+        void received(GroupId group, Change change);
+    }
+
+    /// @param query asks for what follows after an index
+    /// @param lost called when something was missed, because this node was too slow
+    LogFeed(Cluster cluster, LongFunction<KvQuery> query, Receiver receiver, Runnable lost) {
+        this.cluster = cluster;
+        this.query = query;
+        this.receiver = receiver;
+        this.lost = lost;
+    }
+
+    /// Starts, unless it runs already.
+    ///
+    /// @return completes when nothing written from then on will be missed
+    synchronized CompletableFuture<Void> start() {
+        CompletableFuture<Void> starting = ready;
+        if (starting == null) {
+            run++;
+            List<CompletableFuture<Void>> groups = new ArrayList<>();
+            positions.clear();
+            representatives(cluster.view())
+                    .forEach((group, vshard) -> {
+                        positions.put(group, -1L);
+                        groups.add(begin(run, group, vshard));
+                    });
+            starting = CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new));
+            ready = starting;
+            followView(run);
+        }
+        return starting;
+    }
+
+    synchronized void stop() {
+        run++;
+        ready = null;
+        watches.values().forEach(Watch::close);
+        watches.clear();
+    }
+
+    /// One vShard of each group that has any.
+    private static Map<GroupId, VShardId> representatives(ClusterView view) {
+        Map<GroupId, VShardId> vshards = new TreeMap<>();
+        for (int i = 0; i < view.groupOfVShard().size(); i++) {
+            vshards.putIfAbsent(view.groupOfVShard().get(i), new VShardId(i));
+        }
+        return vshards;
+    }
+
+    /// Follows a group from its present position. If it has no leader, the position of any replica
+    /// is taken, which is not later.
+    private CompletableFuture<Void> begin(long started, GroupId group, VShardId vshard) {
+        return position(vshard, ReadLevel.LINEARIZABLE, Reach.FORWARD)
+                .thenCompose(index ->
+                        index >= 0
+                                ? CompletableFuture.completedFuture(index)
+                                : position(vshard, ReadLevel.LOCAL, Reach.HERE))
+                .thenAccept(index -> {
+                    if (index >= 0) {
+                        follow(started, group, vshard, index);
+                    } else {
+                        // nothing can be written to this group now
+                        LATER.execute(() -> beginAgain(started, group, vshard));
+                    }
+                });
+    }
+
+    private synchronized void beginAgain(long started, GroupId group, VShardId vshard) {
+        if (run == started) {
+            var _ = begin(started, group, vshard);
+        }
+    }
+
+    /// The last applied index; -1 if there is no answer.
+    private CompletableFuture<Long> position(VShardId vshard, ReadLevel level, Reach reach) {
+        Bytes any = QueryCodec.encode(new KvQuery.Exists(List.of()));
+        return cluster.shards()
+                .ask(vshard, any, level, POSITION, reach)
+                .handle((outcome, _) ->
+                        outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
+    }
+
+    private synchronized void follow(long started, GroupId group, VShardId vshard, long after) {
+        if (run != started) {
+            return;
+        }
+        Watch watch =
+                Watch.start(
+                        Watch.source(
+                                cluster.shards(),
+                                vshard,
+                                index -> QueryCodec.encode(query.apply(index))),
+                        after,
+                        change -> receiver.received(group, change));
+        watches.put(group, watch);
+        var _ =
+                watch.ended()
+                        .exceptionally(failure -> {
+                            ended(started, group, vshard, after, failure);
+                            return null;
+                        });
+    }
+
+    private void ended(
+            long started, GroupId group, VShardId vshard, long after, Throwable failure) {
+        Watch watch;
+        synchronized (this) {
+            watch = watches.get(group);
+            if (run != started || watch == null) {
+                return;
+            }
+            watches.remove(group);
+            positions.put(group, watch.index());
+        }
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        VShardId next = representatives(cluster.view()).get(group);
+        if (next != null && !next.equals(vshard)) {
+            follow(started, group, next, watch.index());
+        } else if (next != null && after == 0 && cause instanceof CompactedException kept) {
+            // the beginning of a new group
+            follow(started, group, next, kept.index());
+        } else if (next != null && cluster.shards().isOpen()) {
+            lost.run();
+        }
+    }
+
+    /// Begins to follow groups that are created later.
+    private void followView(long started) {
+        LATER.execute(() -> {
+            synchronized (this) {
+                if (run != started) {
+                    return;
+                }
+                if (ready != null && ready.isDone()) {
+                    representatives(cluster.view())
+                            .forEach((group, vshard) -> {
+                                long after = positions.getOrDefault(group, 0L);
+                                if (!watches.containsKey(group) && after >= 0) {
+                                    follow(started, group, vshard, after);
+                                }
+                            });
+                }
+            }
+            followView(started);
+        });
+    }
+}

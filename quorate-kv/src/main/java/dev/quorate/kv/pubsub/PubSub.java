@@ -1,0 +1,253 @@
+package dev.quorate.kv.pubsub;
+
+import dev.quorate.kv.command.Glob;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AccessRules;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.ClusterView;
+import dev.quorate.service.Change;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// Subscriptions of the clients of this node, and the delivery of messages to them.
+///
+/// A message is an entry in a group's log, whichever node it was sent to. While there are
+/// subscribers, the node follows the logs of all groups. So a client gets each message once, in the
+/// order of its channel, until it is disconnected. Thread-safe.
+public final class PubSub {
+    private static final String LOST = "this node was too slow to follow the messages";
+
+    private final Cluster cluster;
+    private final LogFeed messages;
+    private final LogFeed keyChanges;
+    private final Map<Topic, Map<Bytes, Set<Subscriber>>> subscribers = new EnumMap<>(Topic.class);
+    private KeyspaceEvents events = KeyspaceEvents.NONE;
+
+    /// Number of clients whose subscription has begun but is not confirmed.
+    private int joining;
+
+    /// How often messages were lost.
+    private long losses;
+
+    public PubSub(Cluster cluster) {
+        this.cluster = cluster;
+        messages = new LogFeed(cluster, KvQuery.Messages::new, this::published, this::lost);
+        keyChanges = new LogFeed(cluster, KvQuery.Events::new, this::keyChanged, this::lost);
+        for (Topic topic : Topic.values()) {
+            subscribers.put(topic, new LinkedHashMap<>());
+        }
+    }
+
+    private Map<Bytes, Set<Subscriber>> of(Topic topic) {
+        return subscribers.getOrDefault(topic, Map.of());
+    }
+
+    /// Subscribes a client.
+    ///
+    /// @return completes when no later message will be missed, and the confirmations are queued
+    public CompletableFuture<Void> subscribe(Subscriber client, Topic topic, List<Bytes> names) {
+        long lossesBefore;
+        synchronized (this) {
+            joining++;
+            lossesBefore = losses;
+        }
+        CompletableFuture<Void> ready = messages.start();
+        if (notifies()) {
+            ready = CompletableFuture.allOf(ready, keyChanges.start());
+        }
+        return ready.handle((_, _) -> {
+            add(client, topic, names, lossesBefore);
+            return null;
+        });
+    }
+
+    private synchronized void add(
+            Subscriber client, Topic topic, List<Bytes> names, long lossesBefore) {
+        joining--;
+        if (losses != lossesBefore) {
+            // the feeds that it waited for were stopped
+            client.fail(LOST);
+        }
+        if (client.isClosed() || losses != lossesBefore) {
+            stopIfUnused();
+            return;
+        }
+        for (Bytes name : names) {
+            of(topic).computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(client);
+            client.names(topic).add(name);
+            client.changed(topic.subscribe(), topic, name);
+        }
+    }
+
+    /// Ends subscriptions.
+    ///
+    /// @param names empty for all of the topic
+    public synchronized void unsubscribe(Subscriber client, Topic topic, List<Bytes> names) {
+        List<Bytes> ended = names.isEmpty() ? new ArrayList<>(client.names(topic)) : names;
+        for (Bytes name : ended) {
+            remove(client, topic, name);
+            client.changed(topic.unsubscribe(), topic, name);
+        }
+        if (ended.isEmpty()) {
+            client.changed(topic.unsubscribe(), topic, null);
+        }
+        stopIfUnused();
+    }
+
+    private void remove(Subscriber client, Topic topic, Bytes name) {
+        client.names(topic).remove(name);
+        Set<Subscriber> others = of(topic).get(name);
+        if (others != null && others.remove(client) && others.isEmpty()) {
+            of(topic).remove(name);
+        }
+    }
+
+    private void stopIfUnused() {
+        if (joining == 0 && subscribers.values().stream().allMatch(Map::isEmpty)) {
+            messages.stop();
+            keyChanges.stop();
+        }
+    }
+
+    /// Whether rules allow all subscriptions of a client.
+    public synchronized boolean allows(AccessRules rules, Subscriber client) {
+        for (Topic topic : Topic.values()) {
+            for (Bytes name : client.names(topic)) {
+                if (!rules.mayUse(name, topic == Topic.PATTERN)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /// Ends all subscriptions of a client without messages about that.
+    public synchronized void leave(Subscriber client) {
+        for (Topic topic : Topic.values()) {
+            for (Bytes name : List.copyOf(client.names(topic))) {
+                remove(client, topic, name);
+            }
+        }
+        if (client.reset()) {
+            stopIfUnused();
+        }
+    }
+
+    /// Number of clients that have subscribed to a name.
+    public synchronized long subscribers(Topic topic, Bytes name) {
+        return of(topic).getOrDefault(name, Set.of()).size();
+    }
+
+    /// Number of subscriptions on this node that a message reaches.
+    public synchronized long receivers(Topic topic, Bytes channel) {
+        long count = subscribers(topic, channel);
+        if (topic == Topic.CHANNEL) {
+            for (Map.Entry<Bytes, Set<Subscriber>> pattern : of(Topic.PATTERN).entrySet()) {
+                boolean matches = new Glob(pattern.getKey()).matches(channel);
+                count += matches ? pattern.getValue().size() : 0;
+            }
+        }
+        return count;
+    }
+
+    /// Names that have subscribers.
+    public synchronized List<Bytes> names(Topic topic) {
+        return List.copyOf(of(topic).keySet());
+    }
+
+    private void published(GroupId group, Change change) {
+        PublishedMessage message = PublishedMessage.of(change.content());
+        deliver(
+                message.isSharded() ? Topic.SHARD_CHANNEL : Topic.CHANNEL,
+                change.key(),
+                message.content(),
+                true);
+    }
+
+    /// @param isHere whether to include subscribers that want only what this node leads
+    private synchronized void deliver(Topic topic, Bytes channel, Bytes content, boolean isHere) {
+        List<Reply> message =
+                List.of(
+                        Reply.text(topic.message()),
+                        new Reply.Bulk(channel),
+                        new Reply.Bulk(content));
+        send(of(topic).getOrDefault(channel, Set.of()), message, isHere);
+        if (topic != Topic.CHANNEL) {
+            return;
+        }
+        for (Map.Entry<Bytes, Set<Subscriber>> pattern : of(Topic.PATTERN).entrySet()) {
+            if (new Glob(pattern.getKey()).matches(channel)) {
+                send(
+                        pattern.getValue(),
+                        List.of(
+                                Reply.text(Topic.PATTERN.message()),
+                                new Reply.Bulk(pattern.getKey()),
+                                new Reply.Bulk(channel),
+                                new Reply.Bulk(content)),
+                        isHere);
+            }
+        }
+    }
+
+    private static void send(
+            Collection<Subscriber> receivers, List<Reply> message, boolean isHere) {
+        for (Subscriber receiver : receivers) {
+            if (isHere || receiver.hasAllKeys()) {
+                receiver.send(message);
+            }
+        }
+    }
+
+    private void keyChanged(GroupId group, Change change) {
+        KeyspaceEvents wanted;
+        synchronized (this) {
+            wanted = events;
+        }
+        ClusterView.Group present = cluster.view().group(group);
+        boolean isHere = present != null && cluster.view().self().equals(present.leader());
+        wanted.visit(
+                change, (channel, content) -> deliver(Topic.CHANNEL, channel, content, isHere));
+    }
+
+    private synchronized boolean notifies() {
+        return !events.text().isEmpty();
+    }
+
+    /// The setting `notify-keyspace-events`.
+    public synchronized String events() {
+        return events.text();
+    }
+
+    /// Changes the setting until the next start.
+    public void events(KeyspaceEvents wanted) {
+        boolean hasSubscribers;
+        synchronized (this) {
+            events = wanted;
+            hasSubscribers = subscribers.values().stream().anyMatch(all -> !all.isEmpty());
+        }
+        if (hasSubscribers && notifies()) {
+            var _ = keyChanges.start();
+        }
+    }
+
+    /// Messages were missed: clients must subscribe again, as after any lost connection.
+    synchronized void lost() {
+        losses++;
+        messages.stop();
+        keyChanges.stop();
+        for (Map<Bytes, Set<Subscriber>> topic : subscribers.values()) {
+            topic.values().forEach(all -> all.forEach(client -> client.fail(LOST)));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.quorate.kv.pubsub;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.types.Bytes;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Subscriptions of one client, and the messages that its connection has not sent yet.
+/// Subscriptions are changed by [PubSub] only. Thread-safe.
+public final class Subscriber {
+    private final Map<Topic, Set<Bytes>> names = new EnumMap<>(Topic.class);
+    private final Queue<List<Reply>> unsent = new ConcurrentLinkedQueue<>();
+    private final boolean hasAllKeys;
+    private volatile int subscriptions;
+    private volatile String failure = "";
+    private volatile boolean closed;
+    private volatile Runnable wake = () -> {};
+
+    /// @param hasAllKeys whether to report events of all keys, and not only of those that this node
+    ///   leads
+    public Subscriber(boolean hasAllKeys) {
+        this.hasAllKeys = hasAllKeys;
+        for (Topic topic : Topic.values()) {
+            names.put(topic, new LinkedHashSet<>());
+        }
+    }
+
+    boolean hasAllKeys() {
+        return hasAllKeys;
+    }
+
+    /// Sets what is called, on any thread, when there is something to send.
+    public void onMessage(Runnable action) {
+        wake = action;
+    }
+
+    /// Number of subscriptions.
+    public int subscriptions() {
+        return subscriptions;
+    }
+
+    /// Names of the subscriptions of a topic.
+    Set<Bytes> names(Topic topic) {
+        return names.getOrDefault(topic, Set.of());
+    }
+
+    /// Forgets the subscriptions, which have ended, and unsent messages.
+    ///
+    /// @return whether there were any subscriptions
+    boolean reset() {
+        boolean had = subscriptions > 0;
+        subscriptions = 0;
+        unsent.clear();
+        return had;
+    }
+
+    /// Confirms a change of the subscriptions.
+    ///
+    /// @param name null if there was nothing to end
+    void changed(String command, Topic topic, @Nullable Bytes name) {
+        subscriptions = names.values().stream().mapToInt(Set::size).sum();
+        int sharded = names(Topic.SHARD_CHANNEL).size();
+        send(
+                List.of(
+                        Reply.text(command),
+                        name == null ? Reply.NIL : new Reply.Bulk(name),
+                        new Reply.Int(
+                                topic == Topic.SHARD_CHANNEL ? sharded : subscriptions - sharded)));
+    }
+
+    /// Queues a message.
+    void send(List<Reply> message) {
+        unsent.add(message);
+        wake.run();
+    }
+
+    /// The next message to send; null if there is none.
+    public @Nullable List<Reply> poll() {
+        return unsent.poll();
+    }
+
+    /// Messages were lost, so the client must be disconnected.
+    void fail(String reason) {
+        failure = reason;
+        wake.run();
+    }
+
+    /// The client has disconnected.
+    public void close() {
+        closed = true;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /// Why the client must be disconnected; empty if it need not.
+    public String failure() {
+        return failure;
+    }
+}

@@ -1,0 +1,5 @@
+/// Channels, subscribers and keyspace events.
+@NullMarked
+package dev.quorate.kv.pubsub;
+
+import org.jspecify.annotations.NullMarked;

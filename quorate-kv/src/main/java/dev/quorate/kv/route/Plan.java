@@ -1,0 +1,125 @@
+package dev.quorate.kv.route;
+
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Limits;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Way to execute a request.
+public sealed interface Plan {
+    /// The answer is known.
+    record Answer(Reply reply) implements Plan {}
+
+    /// The answer is known, and the connection is closed after it.
+    record FinalAnswer(Reply reply) implements Plan {}
+
+    /// A query of several shards, which runs while no other request of the connection is in flight.
+    ///
+    /// @param answerBytes largest size of the answer, in bytes
+    /// @param isRead whether to cancel it if the client disconnects
+    record Exclusive(Supplier<CompletableFuture<Reply>> action, long answerBytes, boolean isRead)
+            implements Plan {}
+
+    /// A command for one vShard.
+    sealed interface OnShard extends Plan permits Write, Read {
+        /// A slot of the vShard.
+        int slot();
+    }
+
+    /// A write to the log of the slot's group.
+    record Write(int slot, KvWrite write) implements OnShard {}
+
+    /// A query of the slot's group.
+    record Read(int slot, KvQuery query) implements OnShard {}
+
+    /// A request that is divided among several vShards; not atomic.
+    ///
+    /// @param parts at most one per vShard; either all write or all read
+    /// @param join makes the answer from those of the parts, none of which is an error
+    record Split(List<OnShard> parts, Function<List<Reply>, Reply> join) implements Plan {
+        public Split {
+            parts = List.copyOf(parts);
+        }
+    }
+
+    /// A write or query of the group of a slot.
+    static OnShard of(int slot, KvWrite.Step step) {
+        return switch (step) {
+            case KvWrite.Step.Change(KvWrite write) -> new Write(slot, write);
+            case KvWrite.Step.Ask(KvQuery query) -> new Read(slot, query);
+        };
+    }
+
+    /// Upper bound of the answer's size, in bytes.
+    ///
+    /// @param valueBytesMax size of the largest allowed value
+    default long answerBytesMax(long valueBytesMax) {
+        long number = 64;
+        return switch (this) {
+            case Answer(Reply reply) -> Reply.sizeBytes(reply);
+            case FinalAnswer(Reply reply) -> Reply.sizeBytes(reply);
+            case Exclusive(_, long answerBytes, _) -> answerBytes;
+            case Write(_, KvWrite.Set set) ->
+                    set.answer() == KvWrite.Answer.OLD ? valueBytesMax : number;
+            case Write(_, KvWrite.SetIf set) ->
+                    set.answer() == KvWrite.Answer.OLD ? valueBytesMax : number;
+            case Write(_, KvWrite.GetAndDelete _), Write(_, KvWrite.GetAndExpire _) ->
+                    valueBytesMax;
+            case Write(int slot, KvWrite.Transaction transaction) -> {
+                long bytes = number;
+                for (KvWrite.Step step : transaction.steps()) {
+                    bytes += of(slot, step).answerBytesMax(valueBytesMax);
+                }
+                yield Math.min(Limits.ANSWER_BYTES_MAX, bytes);
+            }
+            case Write(_, KvWrite.RunScript _), Read(_, KvQuery.RunScript _) ->
+                    ScriptCall.ANSWER_BYTES_MAX;
+            case Write(_, KvWrite.Call(DataCall call)) -> answerBytesMax(call, valueBytesMax);
+            case Read(_, KvQuery.Call(DataCall call)) -> answerBytesMax(call, valueBytesMax);
+            case Write _ -> number;
+            case Read(_, KvQuery.Get _), Read(_, KvQuery.Range _) -> valueBytesMax;
+            case Read(_, KvQuery.GetMany(var keys)) ->
+                    Math.min(Limits.ANSWER_BYTES_MAX, keys.size() * valueBytesMax);
+            case Read(_, KvQuery.Fields fields) ->
+                    switch (fields.form()) {
+                        case VALUE -> valueBytesMax;
+                        case VALUES ->
+                                Math.min(
+                                        Limits.ANSWER_BYTES_MAX,
+                                        fields.names().size() * valueBytesMax);
+                        case EXISTS, LENGTH -> number;
+                    };
+            // a page ends when it is larger than 1 MiB
+            case Read(_, KvQuery.HashPage _) ->
+                    Math.min(Limits.ANSWER_BYTES_MAX, 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax);
+            case Read(_, KvQuery.Hash(_, var form)) ->
+                    form == KvQuery.HashForm.COUNT ? number : Limits.ANSWER_BYTES_MAX;
+            case Read _ -> number;
+            case Split(List<OnShard> parts, _) -> {
+                long bytes = 0;
+                for (OnShard part : parts) {
+                    bytes += part.answerBytesMax(valueBytesMax);
+                }
+                yield Math.min(Limits.ANSWER_BYTES_MAX, bytes);
+            }
+        };
+    }
+
+    private static long answerBytesMax(DataCall call, long valueBytesMax) {
+        boolean hasCount = call.words().size() > 2;
+        return switch (DataRequests.specOf(call).dispatch().reply()) {
+            case NUMBERS -> 64L * call.words().size();
+            case ONE_VALUE -> valueBytesMax;
+            case ONE_OR_COUNT -> hasCount ? Limits.ANSWER_BYTES_MAX : valueBytesMax;
+            case PAGE -> 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax;
+            case MANY_VALUES -> Limits.ANSWER_BYTES_MAX;
+        };
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorate.kv.route;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.VShardSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+
+/// The vShards that a command on all keys has not covered yet. Each retry groups them by their
+/// present owners, so the command makes progress while vShards move. Thread-safe.
+public final class RemainingShards {
+    private static final int PARTS_MAX = 16;
+
+    private final BitSet covered = new BitSet();
+    private int parts = 1;
+
+    /// The remaining vShards among these.
+    public synchronized VShardSet of(VShardSet vshards) {
+        BitSet left = vshards.toBitSet();
+        left.andNot(covered);
+        return VShardSet.of(left);
+    }
+
+    /// The requests of the next attempt. A group refuses a whole request if one of its vShards is
+    /// moving, so each retry divides them further.
+    ///
+    /// @param groups the vShards of each group
+    public synchronized List<VShardSet> next(List<VShardSet> groups) {
+        List<VShardSet> requests = new ArrayList<>();
+        for (VShardSet group : groups) {
+            int[] left = of(group).toBitSet().stream().toArray();
+            int size = Math.ceilDiv(left.length, parts);
+            for (int from = 0; from < left.length; from += size) {
+                BitSet part = new BitSet();
+                Arrays.stream(left, from, Math.min(left.length, from + size)).forEach(part::set);
+                requests.add(VShardSet.of(part));
+            }
+        }
+        parts = Math.min(PARTS_MAX, 2 * parts);
+        return requests;
+    }
+
+    /// Records vShards as covered, unless their reply is an error.
+    public synchronized Reply ended(VShardSet vshards, Reply reply) {
+        if (!(reply instanceof Reply.AnyError)) {
+            covered.or(vshards.toBitSet());
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,270 @@
+package dev.quorate.kv.route;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.QueryCodec;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.Shards;
+import dev.quorate.node.WriteTimes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
+import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends writes and queries to the group that owns their slot, or redirects the client to another
+/// node.
+///
+/// Errors after which clients retry automatically (`MOVED`, `TRYAGAIN`, `CLUSTERDOWN`) are returned
+/// only if the command certainly was not and will not be applied. Otherwise the answer is
+/// `UNKNOWN`, which no client retries (rule R21). Thread-safe.
+public final class ShardRoute {
+    public static final Reply DOWN =
+            new Reply.Unserved(
+                    Reply.Unserved.Cause.UNAVAILABLE, "CLUSTERDOWN Hash slot not served");
+
+    /// Time for one attempt of a forwarded read. A leader that was killed does not answer, and the
+    /// next attempt finds its successor.
+    private static final Duration FORWARDED_READ = Duration.ofSeconds(1);
+
+    private final Cluster cluster;
+    private final Shards shards;
+    private final Duration deadline;
+    private final ReadLevel reads;
+    private final ReadLevel readOnly;
+
+    /// Whether clients follow redirections. Otherwise this node forwards their commands.
+    private final boolean redirects;
+
+    /// Whether clients see this listener as a replica, to which they send only reads.
+    private final boolean isReplica;
+
+    public ShardRoute(
+            Cluster cluster,
+            Shards shards,
+            Duration deadline,
+            ReadLevel reads,
+            ReadLevel readOnly,
+            ListenerRole role) {
+        this.cluster = cluster;
+        this.shards = shards;
+        this.deadline = deadline;
+        this.reads = reads;
+        this.readOnly = readOnly;
+        this.isReplica = role == ListenerRole.REPLICA;
+        this.redirects = role != ListenerRole.PLAIN;
+    }
+
+    public Scheduler scheduler() {
+        return cluster.scheduler();
+    }
+
+    /// Replicates a write. The future never fails.
+    public CompletableFuture<Reply> write(int slot, KvWrite write) {
+        return write(slot, write, _ -> {});
+    }
+
+    /// @param times receives where the time went, if that was more than a millisecond
+    public CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times) {
+        Bytes command = WriteCodec.encode(write, cluster.version());
+        if (command.length() > Limits.COMMAND_BYTES_MAX) {
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure(
+                            "ERR command exceeds " + Limits.COMMAND_BYTES_MAX + " bytes"));
+        }
+        VShardId vshard = KeySlot.vshardOfSlot(slot);
+        ClusterView view = cluster.view();
+        boolean isAnywhere = isMessage(write);
+        Reply redirection = isAnywhere ? null : redirection(slot, view);
+        if (redirection != null) {
+            return CompletableFuture.completedFuture(redirection);
+        }
+        Reach reach = isAnywhere ? Reach.FORWARD : reach(view, vshard);
+        return shards.submit(vshard, command, deadline, reach, times)
+                .handle((outcome, failure) ->
+                        failure == null
+                                ? reply(slot, outcome, false)
+                                : unknown(failure.getMessage()));
+    }
+
+    /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.
+    public static boolean isMessage(KvWrite write) {
+        KvWrite first =
+                write instanceof KvWrite.Batch(List<KvWrite> writes) ? writes.getFirst() : write;
+        return first instanceof KvWrite.Call(DataCall call) && !DataRequests.specOf(call).hasKeys();
+    }
+
+    /// The cluster version.
+    public int version() {
+        return cluster.version();
+    }
+
+    /// Queries the leader, or this node's own replica if that is allowed. The future never fails.
+    ///
+    /// @param allowReplica whether a replica on this node may answer if it is not the leader
+    public CompletableFuture<Reply> read(int slot, KvQuery query, boolean allowReplica) {
+        VShardId vshard = KeySlot.vshardOfSlot(slot);
+        ClusterView view = cluster.view();
+        if (allowReplica && replicates(view, vshard)) {
+            return ask(slot, query, readOnly, Reach.HERE);
+        }
+        if (allowReplica && isReplica) {
+            // a replica of one master may lack some of its groups
+            return ask(slot, query, reads, Reach.FORWARD);
+        }
+        Reply redirection = redirection(slot, view);
+        return redirection == null
+                ? ask(slot, query, reads, reach(view, vshard))
+                : CompletableFuture.completedFuture(redirection);
+    }
+
+    /// Asks a query that the leader answers later ([dev.quorate.api.NotYet]).
+    public CompletableFuture<Reply> await(int slot, KvQuery query, Duration time) {
+        ClusterView view = cluster.view();
+        Reply redirection = redirection(slot, view);
+        return redirection == null
+                ? ask(
+                        slot,
+                        query,
+                        ReadLevel.LINEARIZABLE,
+                        reach(view, KeySlot.vshardOfSlot(slot)),
+                        time)
+                : CompletableFuture.completedFuture(redirection);
+    }
+
+    private CompletableFuture<Reply> ask(int slot, KvQuery query, ReadLevel level, Reach reach) {
+        boolean isShort = reach == Reach.FORWARD && deadline.compareTo(FORWARDED_READ) > 0;
+        return ask(slot, query, level, reach, isShort ? FORWARDED_READ : deadline);
+    }
+
+    private CompletableFuture<Reply> ask(
+            int slot, KvQuery query, ReadLevel level, Reach reach, Duration time) {
+        CompletableFuture<Outcome> asked =
+                shards.ask(
+                        KeySlot.vshardOfSlot(slot), QueryCodec.encode(query), level, time, reach);
+        return GivingUp.on(
+                asked,
+                asked.handle((outcome, failure) ->
+                        failure == null
+                                ? reply(slot, outcome, true)
+                                : readFailed(failure.getMessage())));
+    }
+
+    private Reply reply(int slot, Outcome outcome, boolean read) {
+        return switch (outcome) {
+            case Outcome.Applied applied -> decode(applied.result());
+            case Outcome.Rejected rejected -> refusal(slot, rejected);
+            case Outcome.Unknown(String sentence) ->
+                    read ? readFailed(sentence) : unknown(sentence);
+        };
+    }
+
+    private Reply refusal(int slot, Outcome.Rejected rejected) {
+        return switch (rejected.code()) {
+            case NOT_LEADER -> {
+                Reply moved = redirects ? moved(slot, cluster.view(), rejected.leader()) : null;
+                yield moved == null ? DOWN : moved;
+            }
+            case NO_LEADER, NO_SUCH_GROUP, TIMEOUT, STOPPING -> DOWN;
+            case OVERLOADED -> tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
+            case CHANGE_UNDER_WAY -> tryAgain(Reply.Unserved.Cause.PAUSED, rejected.sentence());
+            case INVALID, REFUSED, EXPIRED, UNSUPPORTED, QUERY_FAILED ->
+                    new Reply.Failure("ERR " + rejected.sentence());
+        };
+    }
+
+    /// `MOVED` if clients must use another node for a slot, otherwise null.
+    public @Nullable Reply redirection(int slot) {
+        return redirection(slot, cluster.view());
+    }
+
+    /// `MOVED` or `CLUSTERDOWN` if this node cannot serve the slot, otherwise null.
+    private @Nullable Reply redirection(int slot, ClusterView view) {
+        ClusterView.Group group = view.groupOf(KeySlot.vshardOfSlot(slot));
+        if (group == null) {
+            return DOWN;
+        }
+        return redirects ? moved(slot, view, group.leader()) : null;
+    }
+
+    private @Nullable Reply moved(int slot, ClusterView view, @Nullable NodeId leader) {
+        HostPort address = leader == null ? null : clientAddress(view, leader);
+        // even if this node leads: its clients expect masters at another address
+        boolean here = view.self().equals(leader) && !isReplica;
+        if (address == null || here) {
+            return null;
+        }
+        return new Reply.Unserved(Reply.Unserved.Cause.REDIRECTED, "MOVED " + slot + " " + address);
+    }
+
+    /// Clients cannot be redirected to a leader without a Redis listener, so the node forwards the
+    /// command.
+    private Reach reach(ClusterView view, VShardId vshard) {
+        if (!redirects) {
+            return Reach.FORWARD;
+        }
+        ClusterView.Group group = view.groupOf(vshard);
+        NodeId leader = group == null ? null : group.leader();
+        boolean unreachable =
+                leader != null
+                        && !leader.equals(view.self())
+                        && clientAddress(view, leader) == null;
+        return unreachable ? Reach.FORWARD : Reach.REDIRECT;
+    }
+
+    private static boolean replicates(ClusterView view, VShardId vshard) {
+        ClusterView.Group group = view.groupOf(vshard);
+        return group != null && group.replicas().contains(view.self());
+    }
+
+    private static @Nullable HostPort clientAddress(ClusterView view, NodeId id) {
+        ClusterView.Node node = view.node(id);
+        return node == null ? null : HostPort.parse(node.client());
+    }
+
+    /// Whether an answer means that the command had no effect and may succeed later.
+    public static boolean isTemporary(Reply reply) {
+        return reply instanceof Reply.Unserved unserved && unserved.isTemporary();
+    }
+
+    private static Reply tryAgain(Reply.Unserved.Cause cause, String detail) {
+        return new Reply.Unserved(cause, "TRYAGAIN " + detail);
+    }
+
+    public static Reply decode(Bytes result) {
+        try {
+            return ReplyCodec.decode(result);
+        } catch (MalformedBytes e) {
+            return new Reply.Failure(
+                    "ERR the command was carried out, but its answer is of a version this node does"
+                            + " not know: "
+                            + e.getMessage());
+        }
+    }
+
+    private static Reply unknown(@Nullable String detail) {
+        return Reply.Unserved.unknown("the outcome of this command is not known: " + detail);
+    }
+
+    /// A read has no effects, so the client may always retry it.
+    private static Reply readFailed(@Nullable String detail) {
+        return tryAgain(Reply.Unserved.Cause.UNAVAILABLE, "the read was not answered: " + detail);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.quorate.kv.transfer;
+
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.VShardSet;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The commands that store and remove the keys of a vShard that moves between groups. They are
+/// created when the entry of the move is applied, and are not in logs themselves.
+public final class ShardRows {
+
+    /// First byte of these commands; that of a client's write is its version, which never gets
+    /// here.
+    private static final byte FORMAT = -1;
+
+    private static final int LOAD = 1;
+    private static final int REMOVE = 2;
+
+    /// The result of a removal that has left keys.
+    private static final Bytes MORE = Bytes.wrap(new byte[] {1});
+
+    private ShardRows() {}
+
+    public static boolean isCommand(Bytes command) {
+        return !command.isEmpty() && command.at(0) == FORMAT;
+    }
+
+    /// @param piece written by [KeyCopy]
+    public static Bytes loading(Bytes piece, List<Remembered> results) {
+        BytesWriter out = new BytesWriter().u8(FORMAT).u8(LOAD).bytes(piece).i32(results.size());
+        results.forEach(row -> out.bytes(row.name()).bytes(row.result()));
+        return out.finish();
+    }
+
+    public static Bytes removing(VShardId vshard) {
+        return new BytesWriter().u8(FORMAT).u8(REMOVE).i32(vshard.value()).finish();
+    }
+
+    /// Executes one of these commands.
+    ///
+    /// @param removedMax rows that one command removes
+    public static Bytes execute(Bytes command, Keyspace keys, KeyChanges changes, int removedMax) {
+        BytesReader in = new BytesReader(command);
+        in.u8();
+        if (in.u8() == REMOVE) {
+            VShardId vshard = new VShardId(in.i32());
+            changes.removed(vshard);
+            return keys.removeShard(vshard, removedMax) ? MORE : Bytes.EMPTY;
+        }
+        KeyCopy.load(in.bytes(), keys, changes);
+        for (int left = in.count(8); left > 0; left--) {
+            keys.remember(in.bytes(), in.bytes());
+        }
+        return Bytes.EMPTY;
+    }
+
+    /// The vShards of a write.
+    public static List<VShardId> of(KvWrite write) {
+        return switch (write) {
+            case KvWrite.Clear clear -> all(clear.vshards());
+            case KvWrite.Delete(List<Bytes> keys) -> ofFirst(keys);
+            case KvWrite.SetMany many -> ofFirst(many.keysAndValues());
+            case KvWrite.Set w -> of(w.key());
+            case KvWrite.Increment w -> of(w.key());
+            case KvWrite.Append w -> of(w.key());
+            case KvWrite.GetAndDelete w -> of(w.key());
+            case KvWrite.GetAndExpire w -> of(w.key());
+            case KvWrite.Expire w -> of(w.key());
+            case KvWrite.Persist w -> of(w.key());
+            case KvWrite.SetIf w -> of(w.key());
+            case KvWrite.DeleteIf w -> of(w.key());
+            case KvWrite.HashSet w -> of(w.key());
+            case KvWrite.HashDelete w -> of(w.key());
+            case KvWrite.HashIncrement w -> of(w.key());
+            case KvWrite.Call w -> List.of(KeySlot.vshardOfSlot(w.call().slot()));
+            case KvWrite.RunScript w -> List.of(KeySlot.vshardOfSlot(w.call().slot()));
+            case KvWrite.Batch w ->
+                    w.writes().stream().flatMap(one -> of(one).stream()).distinct().toList();
+            case KvWrite.Transaction w ->
+                    w.steps().stream().flatMap(step -> of(step).stream()).distinct().toList();
+        };
+    }
+
+    private static List<VShardId> of(KvWrite.Step step) {
+        return switch (step) {
+            case KvWrite.Step.Change(KvWrite write) -> of(write);
+            case KvWrite.Step.Ask(KvQuery query) -> of(query);
+        };
+    }
+
+    /// The vShards of a query.
+    public static List<VShardId> of(KvQuery query) {
+        return switch (query) {
+            case KvQuery.Get q -> of(q.key());
+            case KvQuery.GetMany q -> ofFirst(q.keys());
+            case KvQuery.Exists q -> ofFirst(q.keys());
+            case KvQuery.Length q -> of(q.key());
+            case KvQuery.Range q -> of(q.key());
+            case KvQuery.Type q -> of(q.key());
+            case KvQuery.ExpiryOf q -> of(q.key());
+            case KvQuery.Fields q -> of(q.key());
+            case KvQuery.Hash q -> of(q.key());
+            case KvQuery.HashPage q -> of(q.key());
+            case KvQuery.Fingerprint q -> ofFirst(q.keys());
+            case KvQuery.Page q -> all(q.vshards());
+            case KvQuery.Random q -> all(q.vshards());
+            case KvQuery.Follow q -> of(q.key());
+            // an empty key stands for all keys of the group
+            case KvQuery.Changes q -> q.key().isEmpty() ? List.of() : of(q.key());
+            case KvQuery.Call q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
+            case KvQuery.RunScript q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
+            case KvQuery.Size _, KvQuery.Count _, KvQuery.Messages _, KvQuery.Events _ -> List.of();
+        };
+    }
+
+    /// All keys of a command are in one slot.
+    private static List<VShardId> ofFirst(List<Bytes> keys) {
+        return keys.isEmpty() ? List.of() : of(keys.getFirst());
+    }
+
+    private static List<VShardId> of(Bytes key) {
+        return List.of(KeySlot.vshardOf(key.toByteArray()));
+    }
+
+    private static List<VShardId> all(VShardSet vshards) {
+        List<VShardId> all = new ArrayList<>();
+        for (int v = vshards.next(0); v >= 0; v = vshards.next(v + 1)) {
+            all.add(new VShardId(v));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,16 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.RefusedException;
+
+/// Handler of a command that the group parses itself.
+///
+/// @param <T> class of the command's data type, made from the [Invocation]
+@FunctionalInterface
+public interface CallHandler<T> {
+    /// Executes the command, without waiting.
+    ///
+    /// @throws RefusedWrite for an error of Redis, before any change; or
+    ///   [dev.quorate.kv.keyspace.LimitExceeded]
+    Reply run(T receiver) throws RefusedException;
+}

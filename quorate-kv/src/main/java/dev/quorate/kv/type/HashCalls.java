@@ -1,0 +1,96 @@
+package dev.quorate.kv.type;
+
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.request.ReplySize;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Executes the commands on hashes that have no opcode of their own.
+public final class HashCalls {
+    private static final CommandFamily<CallHandler<HashCalls>> HASH =
+            new CommandFamily<>(CommandGroup.HASH);
+
+    /// The definitions of these commands.
+    public static final List<CommandDefinition<CallHandler<HashCalls>>> COMMANDS =
+            List.of(
+                    HASH.write("hincrbyfloat", 4, DENYOOM, FAST)
+                            .key(1)
+                            .since(V2)
+                            .emits(KeyEvent.HINCRBYFLOAT)
+                            .doc("2.6.0", "O(1)", "Adds a number with a fraction to a field.")
+                            .runs(HashCalls::increment),
+                    HASH.read("hrandfield", -2)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(V2)
+                            .doc("6.2.0", "O(N)", "Answers random fields of a hash.")
+                            .differs(Differences.RANDOM)
+                            .runs(HashCalls::sample));
+
+    private final Keyspace keys;
+    private final Words words;
+    private final long now;
+    private final long seed;
+
+    public HashCalls(Invocation call) {
+        this.keys = call.keys();
+        this.words = call.words();
+        this.now = call.now();
+        this.seed = call.seed();
+    }
+
+    private Reply increment() {
+        Bytes key = words.next();
+        Cell old = new Elements(keys).find(key, Cell.HASH, now);
+        Bytes name = words.next();
+        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        Bytes present = keys.field(key, hash, name);
+        String sum = StringParts.sum(present, words.next(), "ERR hash value is not a float");
+        keys.putField(key, hash, name, Bytes.utf8(sum));
+        keys.put(key, hash.ofSize(hash.fields() + (present == null ? 1 : 0)));
+        return Reply.text(sum);
+    }
+
+    private Reply sample() {
+        Bytes key = words.next();
+        Cell hash = new Elements(keys).find(key, Cell.HASH, now);
+        boolean isMany = words.hasMore();
+        long count = isMany ? words.integer() : 1;
+        boolean withValues = words.has("withvalues");
+        words.end();
+        Sets.checkCount(count, withValues);
+        List<Bytes> chosen = Sets.random(keys, key, hash, count, seed);
+        if (!isMany) {
+            return chosen.isEmpty() ? Reply.NIL : new Reply.Bulk(chosen.getFirst());
+        }
+        List<Reply> items = new ArrayList<>();
+        long bytes = 0;
+        for (Bytes name : chosen) {
+            items.add(new Reply.Bulk(name));
+            Bytes value = hash == null || !withValues ? null : keys.field(key, hash, name);
+            if (value != null) {
+                items.add(new Reply.Bulk(value));
+                bytes += 2 * Reply.HEADER_BYTES + name.length() + value.length();
+            }
+            // a negative count may repeat a large value many times
+            if (bytes > Limits.ANSWER_BYTES_MAX && keys.semantics().honoursCounts()) {
+                throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+            }
+        }
+        return withValues ? new Reply.Scored(items) : new Reply.Sequence(items);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.command.Glob;
+import dev.quorate.kv.command.KeyPage;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Visits the fields of a hash by name, a limited number at a time. Cursors are as in [KeyPages].
+public final class HashPages {
+    private static final int MARK_BYTES_MAX = 16 << 10;
+    private static final int SEARCHED_ROWS_MAX = 100_000;
+
+    /// Size at which a page ends.
+    private static final long PAGE_BYTES = 1L << 20;
+
+    private final Keyspace keys;
+    private final Marks marks = new Marks(MARK_BYTES_MAX);
+
+    public HashPages(Keyspace keys) {
+        this.keys = keys;
+    }
+
+    /// Executes one step of `HSCAN`.
+    ///
+    /// @param kind of the collection: its elements are visited like fields
+    public Reply page(KvQuery.HashPage page, byte kind, long logMicros) {
+        Cell hash = keys.live(page.key(), logMicros);
+        if (hash != null && hash.kind() != kind) {
+            return Elements.WRONG_TYPE;
+        }
+        List<Reply> found = new ArrayList<>();
+        long next = hash == null ? 0 : visit(page, hash, found);
+        return Reply.list(Reply.text(Long.toString(next)), new Reply.Sequence(found));
+    }
+
+    /// Collects the fields of a page.
+    ///
+    /// @return the next cursor; 0 at the end
+    private long visit(KvQuery.HashPage page, Cell hash, List<Reply> found) {
+        Glob glob = page.pattern().isEmpty() ? null : new Glob(page.pattern());
+        long[] bytes = {0};
+        int[] rows = {0};
+        Bytes[] last = {Bytes.EMPTY};
+        boolean[] isFull = {false};
+        boolean[] hasMore = {false};
+        keys.visitFields(
+                page.key(),
+                hash,
+                page.mark() == 0 ? Bytes.EMPTY : start(page, hash),
+                (name, value) -> {
+                    if (isFull[0]) {
+                        hasMore[0] = true;
+                        return false;
+                    }
+                    keys.work().bytes((long) page.pattern().length() * name.length());
+                    if (glob == null || glob.matches(name)) {
+                        found.add(new Reply.Bulk(name));
+                        bytes[0] += name.length();
+                        if (!page.namesOnly()) {
+                            found.add(
+                                    hash.kind() == Cell.SORTED_SET
+                                            ? new Reply.Real(ScoreOrder.scoreOf(value))
+                                            : new Reply.Bulk(value));
+                            bytes[0] += value.length();
+                        }
+                    }
+                    last[0] = name;
+                    isFull[0] = ++rows[0] >= page.rowsMax() || bytes[0] >= PAGE_BYTES;
+                    return true;
+                });
+        if (!hasMore[0]) {
+            return 0;
+        }
+        long mark = KeyPage.mark(last[0]);
+        marks.put(position(hash, mark), last[0]);
+        return mark;
+    }
+
+    /// The name after the marked one. If that was deleted, or is too far to be found, the hash is
+    /// visited again, so that no field is missed. In log entries it is never too far: only the
+    /// limit of their work applies.
+    private Bytes start(KvQuery.HashPage page, Cell hash) {
+        @Nullable Bytes marked = marks.get(position(hash, page.mark()));
+        if (marked != null) {
+            return KeyPage.after(marked);
+        }
+        Bytes[] next = {Bytes.EMPTY};
+        int[] rows = {0};
+        keys.visitFields(
+                page.key(),
+                hash,
+                Bytes.EMPTY,
+                (name, _) -> {
+                    if (KeyPage.mark(name) == page.mark()) {
+                        next[0] = KeyPage.after(name);
+                    }
+                    return next[0].isEmpty()
+                            && (keys.work().isLimited() || ++rows[0] < SEARCHED_ROWS_MAX);
+                });
+        return next[0];
+    }
+
+    private static long position(Cell hash, long mark) {
+        return hash.stamp() * 31 + mark;
+    }
+}

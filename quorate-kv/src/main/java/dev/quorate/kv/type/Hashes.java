@@ -1,0 +1,159 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Executes commands on hashes. Each field has its own row, so that it costs the same in a large
+/// hash as in a small one.
+public final class Hashes {
+
+    private final Keyspace keys;
+
+    public Hashes(Keyspace keys) {
+        this.keys = keys;
+    }
+
+    public Reply set(KvWrite.HashSet set, long now) {
+        keys.emits(KeyEvent.HSET);
+        Cell old = keys.live(set.key(), now);
+        if (old != null && !old.isHash()) {
+            return Elements.WRONG_TYPE;
+        }
+        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        long added = 0;
+        for (int i = 0; i < set.namesAndValues().size(); i += 2) {
+            Bytes name = set.namesAndValues().get(i);
+            boolean exists = keys.field(set.key(), hash, name) != null;
+            if (exists && set.onlyIfAbsent()) {
+                return new Reply.Int(0);
+            }
+            added += exists ? 0 : 1;
+            keys.putField(set.key(), hash, name, set.namesAndValues().get(i + 1));
+        }
+        put(set.key(), hash, hash.fields() + added);
+        return set.answer() == KvWrite.Answer.OK ? Reply.OK : new Reply.Int(added);
+    }
+
+    public Reply delete(Bytes key, List<Bytes> names, long now) {
+        keys.emits(KeyEvent.HDEL);
+        Cell hash = keys.live(key, now);
+        if (hash == null || !hash.isHash()) {
+            return hash == null ? new Reply.Int(0) : Elements.WRONG_TYPE;
+        }
+        long removed = 0;
+        for (Bytes name : names) {
+            if (keys.field(key, hash, name) != null) {
+                keys.removeField(key, hash, name);
+                removed++;
+            }
+        }
+        if (removed == hash.fields()) {
+            keys.remove(key);
+        } else if (removed > 0) {
+            put(key, hash, hash.fields() - removed);
+        }
+        return new Reply.Int(removed);
+    }
+
+    public Reply increment(KvWrite.HashIncrement increment, long now) {
+        keys.emits(KeyEvent.HINCRBY);
+        Cell old = keys.live(increment.key(), now);
+        if (old != null && !old.isHash()) {
+            return Elements.WRONG_TYPE;
+        }
+        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        Bytes present = keys.field(increment.key(), hash, increment.name());
+        OptionalLong number = present == null ? OptionalLong.of(0) : Decimal.parse(present);
+        if (number.isEmpty()) {
+            return new Reply.Failure("ERR hash value is not an integer");
+        }
+        long sum = number.getAsLong() + increment.delta();
+        if (((number.getAsLong() ^ sum) & (increment.delta() ^ sum)) < 0) {
+            return new Reply.Failure("ERR increment or decrement would overflow");
+        }
+        keys.putField(increment.key(), hash, increment.name(), Bytes.utf8(Long.toString(sum)));
+        put(increment.key(), hash, hash.fields() + (present == null ? 1 : 0));
+        return new Reply.Int(sum);
+    }
+
+    private void put(Bytes key, Cell hash, long fields) {
+        keys.put(key, Cell.hash(hash.stamp(), fields, hash.expiryMicros()));
+    }
+
+    public Reply fields(KvQuery.Fields query, long logMicros) {
+        Cell hash = keys.live(query.key(), logMicros);
+        if (hash != null && !hash.isHash()) {
+            return Elements.WRONG_TYPE;
+        }
+        List<Reply> values = new ArrayList<>();
+        long bytes = 0;
+        for (Bytes name : query.names()) {
+            Bytes value = hash == null ? null : keys.field(query.key(), hash, name);
+            bytes += value == null ? 0 : value.length();
+            if (bytes > Limits.ANSWER_BYTES_MAX) {
+                throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+            }
+            values.add(
+                    switch (query.form()) {
+                        case VALUE, VALUES -> value == null ? Reply.NIL : new Reply.Bulk(value);
+                        case EXISTS -> new Reply.Int(value == null ? 0 : 1);
+                        case LENGTH -> new Reply.Int(value == null ? 0 : value.length());
+                    });
+        }
+        return query.form() == KvQuery.FieldForm.VALUES || values.isEmpty()
+                ? new Reply.Sequence(values)
+                : values.getFirst();
+    }
+
+    public Reply all(Bytes key, KvQuery.HashForm form, long logMicros) {
+        Cell hash = keys.live(key, logMicros);
+        if (hash != null && !hash.isHash()) {
+            return Elements.WRONG_TYPE;
+        }
+        if (form == KvQuery.HashForm.COUNT) {
+            return new Reply.Int(hash == null ? 0 : hash.fields());
+        }
+        List<Reply> found = new ArrayList<>();
+        if (hash != null && !collect(key, hash, form, found)) {
+            throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+        }
+        return form == KvQuery.HashForm.ALL
+                ? new Reply.Dictionary(found)
+                : new Reply.Sequence(found);
+    }
+
+    /// Returns false if the fields are too large for an answer.
+    private boolean collect(Bytes key, Cell hash, KvQuery.HashForm form, List<Reply> found) {
+        long[] bytes = {0};
+        keys.visitFields(
+                key,
+                hash,
+                Bytes.EMPTY,
+                (name, value) -> {
+                    add(form == KvQuery.HashForm.VALUES ? null : name, found, bytes);
+                    add(form == KvQuery.HashForm.NAMES ? null : value, found, bytes);
+                    return bytes[0] <= Limits.ANSWER_BYTES_MAX;
+                });
+        return bytes[0] <= Limits.ANSWER_BYTES_MAX;
+    }
+
+    private static void add(@Nullable Bytes item, List<Reply> found, long[] bytes) {
+        if (item != null) {
+            found.add(new Reply.Bulk(item));
+            bytes[0] += Reply.HEADER_BYTES + item.length();
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package dev.quorate.kv.type;
+
+import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.types.ClusterVersion.V2;
+
+import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.request.AclCategory;
+import dev.quorate.kv.request.AcrossSlots;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.request.KeySpec;
+import dev.quorate.kv.request.ReplySize;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Executes commands on keys of any type.
+public final class KeyCommands {
+    private static final CommandFamily<CallHandler<KeyCommands>> GENERIC =
+            new CommandFamily<>(CommandGroup.GENERIC);
+
+    /// The definitions of these commands.
+    public static final List<CommandDefinition<CallHandler<KeyCommands>>> COMMANDS =
+            List.of(
+                    GENERIC.write("copy", -3, DENYOOM)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.COPY)
+                            .since(V2)
+                            .emits(KeyEvent.COPY_TO)
+                            .doc("6.2.0", "O(N)", "Copies a key to another.")
+                            .differs(Differences.STORING)
+                            .runs(KeyCommands::copy),
+                    GENERIC.read("object", -3)
+                            .key(2)
+                            .subcommands("encoding freq help idletime refcount")
+                            .since(V2)
+                            .doc("2.2.3", "O(1)", "Tells how a key is stored.")
+                            .runs(KeyCommands::describe),
+                    GENERIC.write("rename", 3)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.RENAME)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
+                            .doc("1.0.0", "O(1)", "Gives a key another name.")
+                            .runs(on -> on.rename(/* onlyIfAbsent= */ false)),
+                    GENERIC.write("renamenx", 3, FAST)
+                            .keys(1, 2)
+                            .acrossSlots(AcrossSlots.RENAME_IF_ABSENT)
+                            .since(V2)
+                            .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
+                            .doc("1.0.0", "O(1)", "Gives a key another name that no key has.")
+                            .runs(on -> on.rename(/* onlyIfAbsent= */ true)),
+                    GENERIC.write("sort", -2, DENYOOM)
+                            .keys(new KeySpec.SourceAndStore())
+                            .reply(ReplySize.MANY_VALUES)
+                            .alsoIn(
+                                    AclCategory.DANGEROUS,
+                                    AclCategory.LIST,
+                                    AclCategory.SET,
+                                    AclCategory.SORTEDSET)
+                            .notIn(AclCategory.KEYSPACE)
+                            .categoriesBeforeV4(
+                                    AclCategory.KEYSPACE, AclCategory.SLOW, AclCategory.WRITE)
+                            .since(V2)
+                            .emits(KeyEvent.SORTSTORE)
+                            .doc(
+                                    "1.0.0",
+                                    "O(N*log(N))",
+                                    "Answers or stores the sorted elements of a list or a set.")
+                            .differs(
+                                    "As in a Redis Cluster, without GET and without BY for other"
+                                            + " keys.")
+                            .runs(on -> on.sort(/* mayStore= */ true)),
+                    GENERIC.read("sort_ro", -2)
+                            .key(1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .alsoIn(
+                                    AclCategory.DANGEROUS,
+                                    AclCategory.LIST,
+                                    AclCategory.SET,
+                                    AclCategory.SORTEDSET)
+                            .notIn(AclCategory.KEYSPACE)
+                            .categoriesBeforeV4(
+                                    AclCategory.KEYSPACE, AclCategory.READ, AclCategory.SLOW)
+                            .since(V2)
+                            .doc(
+                                    "7.0.0",
+                                    "O(N*log(N))",
+                                    "Answers the sorted elements of a list or a set.")
+                            .differs(
+                                    "As in a Redis Cluster, without GET and without BY for other"
+                                            + " keys.")
+                            .runs(on -> on.sort(/* mayStore= */ false)));
+
+    private static final Reply ZERO = new Reply.Int(0);
+    private static final Reply ONE = new Reply.Int(1);
+
+    /// Sizes from which on Redis stores values in another way.
+    private static final int SHORT_STRING = 44;
+
+    private static final int SMALL_COLLECTION = 128;
+
+    private final Keyspace keys;
+    private final Words words;
+    private final long now;
+    private final Sorting sorting;
+
+    public KeyCommands(Invocation call) {
+        this.keys = call.keys();
+        this.words = call.words();
+        this.now = call.now();
+        this.sorting = new Sorting(call);
+    }
+
+    private Reply sort(boolean mayStore) {
+        return sorting.execute(words, mayStore, now);
+    }
+
+    private Reply rename(boolean onlyIfAbsent) {
+        Bytes from = words.next();
+        Bytes to = words.next();
+        Cell cell = keys.live(from, now);
+        if (cell == null) {
+            return new Reply.Failure("ERR no such key");
+        }
+        if (onlyIfAbsent && keys.live(to, now) != null) {
+            return ZERO;
+        }
+        if (!from.equals(to)) {
+            keys.rename(from, to, cell);
+        }
+        return onlyIfAbsent ? ONE : Reply.OK;
+    }
+
+    private Reply copy() {
+        Bytes from = words.next();
+        Bytes to = words.next();
+        boolean replaces = false;
+        while (words.hasMore()) {
+            switch (words.option()) {
+                case "replace" -> replaces = true;
+                case "db" -> {
+                    if (words.integer() != 0) {
+                        throw new RefusedWrite(
+                                "ERR Copying to another database is not allowed in cluster mode");
+                    }
+                }
+                default -> throw Words.syntax();
+            }
+        }
+        if (from.equals(to)) {
+            throw new RefusedWrite("ERR source and destination objects are the same");
+        }
+        Cell cell = keys.live(from, now);
+        if (cell == null || (!replaces && keys.live(to, now) != null)) {
+            return ZERO;
+        }
+        if (!cell.isCollection()) {
+            keys.put(to, cell);
+            return ONE;
+        }
+        boolean isSorted = cell.kind() == Cell.SORTED_SET;
+        Cell target = cell.withStamp(keys.newStamps(now, isSorted ? 2 : 1));
+        // reads all, which may be too much, before it writes
+        List<Element> found = elements(from, cell);
+        List<Element> byScore = isSorted ? elements(from, cell.byScore()) : List.of();
+        if (cell.kind() == Cell.STREAM) {
+            dropRemovedGroups(found);
+        }
+        found.forEach(one -> keys.putField(to, target, one.name(), one.value()));
+        byScore.forEach(one -> keys.putField(to, target.byScore(), one.name(), one.value()));
+        keys.put(to, target);
+        return ONE;
+    }
+
+    private record Element(Bytes name, Bytes value) {}
+
+    private List<Element> elements(Bytes key, Cell cell) {
+        List<Element> found = new ArrayList<>();
+        Elements.Collected size = new Elements.Collected();
+        keys.visitFields(
+                key,
+                cell,
+                Bytes.EMPTY,
+                (name, value) -> found.add(new Element(name, value)) && size.addMoved(name, value));
+        return found;
+    }
+
+    /// Removed groups of a stream leave rows that are removed later.
+    private static void dropRemovedGroups(List<Element> elements) {
+        Set<Long> groups = new HashSet<>();
+        elements.forEach(one -> groups.add(StreamRows.numberOfGroup(one.name(), one.value())));
+        elements.removeIf(one -> {
+            long group = StreamRows.groupOfPart(one.name());
+            return group >= 0 && !groups.contains(group);
+        });
+    }
+
+    private Reply describe() {
+        String subcommand = words.option();
+        Cell cell = keys.live(words.next(), now);
+        words.end();
+        if (cell == null) {
+            return Reply.NIL;
+        }
+        return switch (subcommand) {
+            case "encoding" -> Reply.text(encoding(cell));
+            case "refcount" -> ONE;
+            case "idletime" -> ZERO;
+            default -> throw new RefusedWrite("ERR unknown subcommand. Try OBJECT HELP.");
+        };
+    }
+
+    /// The name that clients expect for such a value.
+    private static String encoding(Cell cell) {
+        boolean isSmall = cell.isCollection() && cell.fields() <= SMALL_COLLECTION;
+        return switch (cell.kind()) {
+            case Cell.STRING -> {
+                String text = cell.value().length() <= SHORT_STRING ? "embstr" : "raw";
+                yield Decimal.parse(cell.value()).isPresent() ? "int" : text;
+            }
+            case Cell.LIST -> isSmall ? "listpack" : "quicklist";
+            case Cell.SORTED_SET -> isSmall ? "listpack" : "skiplist";
+            case Cell.STREAM -> "stream";
+            default -> isSmall ? "listpack" : "hashtable";
+        };
+    }
+}

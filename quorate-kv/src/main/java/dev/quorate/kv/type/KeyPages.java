@@ -1,0 +1,237 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.command.Glob;
+import dev.quorate.kv.command.KeyPage;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.VShardSet;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Visits the keys of a group in the order of vShards and bytes, a limited number at a time.
+///
+/// A cursor contains a mark of the last key instead of the key, because clients accept only 64 bits
+/// ([KeyPage#mark]). The keys of recent marks are remembered. After a restart, or on another
+/// replica, the mark is searched from the start of its vShard. If its key was deleted meanwhile,
+/// the vShard is visited again, so that no key is missed.
+public final class KeyPages {
+    /// Limits of one visit; values are read with their keys.
+    private static final int ROWS_MAX = 1_000;
+
+    private static final long ROW_BYTES_MAX = 8L << 20;
+
+    private static final int SEARCHED_ROWS_MAX = 10_000;
+
+    /// Memory for remembered marks. Small, because a node may have a thousand groups.
+    private static final int MARK_BYTES_MAX = 64 << 10;
+
+    /// Depth of the search for a random key, in bytes.
+    private static final int RANDOM_DEPTH = 48;
+
+    private final Keyspace keys;
+    private final Marks marks = new Marks(MARK_BYTES_MAX);
+
+    public KeyPages(Keyspace keys) {
+        this.keys = keys;
+    }
+
+    /// Executes one step of `SCAN` or `KEYS`.
+    public Reply page(KvQuery.Page page, long logMicros) {
+        int first = page.vshards().next(0);
+        Bytes from = page.from();
+        if (page.mark() != 0 && first >= 0) {
+            Bytes marked = marks.get(position(first, page.mark()));
+            if (marked == null) {
+                Search search = new Search(page.mark());
+                keys.visit(first, from, search);
+                if (search.found == null && search.isFull()) {
+                    return new KeyPage(first, search.last, true, search.rows, List.of()).toReply();
+                }
+                marked = search.found;
+            }
+            from = marked == null ? Bytes.EMPTY : KeyPage.after(marked);
+        }
+        Glob glob = page.pattern().isEmpty() ? null : new Glob(page.pattern());
+        Visit visit =
+                new Visit(Math.clamp(page.rowsMax(), 1, ROWS_MAX), logMicros, glob, page.type());
+        KeyPage answer = visit.run(page.vshards(), from);
+        if (answer.next() >= 0) {
+            marks.put(position(answer.next(), KeyPage.mark(answer.last())), answer.last());
+        }
+        return answer.toReply();
+    }
+
+    /// Counts keys without the copies of vShards that are arriving or being removed.
+    public Reply count(KvQuery.Count query) {
+        BitSet counted = query.vshards().toBitSet();
+        BitSet others = new BitSet();
+        keys.visitShardRows((row, leftover) -> {
+            switch (row.state()) {
+                case OWNED, FROZEN -> others.set(row.vshard().value());
+                case RECEIVING, AWAY -> {
+                    counted.clear(row.vshard().value());
+                    others.set(
+                            row.vshard().value(),
+                            row.state() == ShardRow.State.RECEIVING || !leftover.isEmpty());
+                }
+                case PAUSED, UNCHANGED -> {}
+            }
+        });
+        others.andNot(counted);
+        long count = query.isAll() ? keys.status().keys() - keysOf(others) : keysOf(counted);
+        return Reply.list(new Reply.Int(count), new Reply.Bulk(VShardSet.of(counted).bits()));
+    }
+
+    private long keysOf(BitSet vshards) {
+        long[] count = {0};
+        vshards.stream()
+                .forEach(vshard -> keys.visit(vshard, Bytes.EMPTY, (_, _) -> ++count[0] > 0));
+        return count[0];
+    }
+
+    /// Removes keys, as many as one log entry may.
+    public Reply clear(KvWrite.Clear clear, long logMicros) {
+        // the scan does not include unwritten changes
+        keys.write();
+        Visit visit = new Visit(Math.clamp(clear.max(), 1, ROWS_MAX), logMicros, null, Bytes.EMPTY);
+        KeyPage page = visit.run(clear.vshards(), clear.from());
+        page.keys().forEach(keys::remove);
+        return new KeyPage(page.next(), page.last(), false, page.visited(), List.of()).toReply();
+    }
+
+    /// Finds a random key: every key can be found, but those with rare prefixes more often.
+    public Reply random(VShardSet vshards, long seed, long logMicros) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int start = Math.max(0, vshards.next(random.nextInt(VShardId.COUNT)));
+        for (int v = vshards.next(start); v >= 0; v = vshards.next(v + 1)) {
+            Bytes key = random(v, random, logMicros);
+            if (key != null) {
+                return new Reply.Bulk(key);
+            }
+        }
+        for (int v = vshards.next(0); v >= 0 && v < start; v = vshards.next(v + 1)) {
+            Bytes key = random(v, random, logMicros);
+            if (key != null) {
+                return new Reply.Bulk(key);
+            }
+        }
+        return Reply.NIL;
+    }
+
+    /// Chooses a random byte at each position, as far as keys with such a prefix exist.
+    private @Nullable Bytes random(int vshard, SplittableRandom random, long logMicros) {
+        Bytes key = firstFrom(vshard, Bytes.EMPTY, logMicros);
+        for (int i = 0; key != null && i < key.length() && i < RANDOM_DEPTH; i++) {
+            byte[] probe = new byte[i + 1];
+            key.asBuffer().get(probe, 0, i);
+            probe[i] = (byte) random.nextInt(256);
+            Bytes next = firstFrom(vshard, Bytes.wrap(probe), logMicros);
+            if (next != null
+                    && next.length() >= i
+                    && next.asBuffer().limit(i).equals(key.asBuffer().limit(i))) {
+                key = next;
+            }
+        }
+        return key;
+    }
+
+    private @Nullable Bytes firstFrom(int vshard, Bytes from, long logMicros) {
+        Visit visit = new Visit(1, logMicros, null, Bytes.EMPTY);
+        visit.liveOnly = true;
+        keys.visit(vshard, from, visit);
+        return visit.found.isEmpty() ? null : visit.found.getFirst();
+    }
+
+    private static long position(int vshard, long mark) {
+        return ((long) vshard << KeyPage.MARK_BITS) + mark;
+    }
+
+    /// Searches the key of a mark.
+    private static final class Search implements Keyspace.KeyVisitor {
+        private final long mark;
+        private @Nullable Bytes found;
+        private Bytes last = Bytes.EMPTY;
+        private int rows;
+        private long bytes;
+
+        Search(long mark) {
+            this.mark = mark;
+        }
+
+        @Override
+        public boolean key(Bytes key, Bytes row) {
+            rows++;
+            bytes += row.length();
+            last = key;
+            if (KeyPage.mark(key) == mark) {
+                found = key;
+            }
+            return found == null && !isFull();
+        }
+
+        private boolean isFull() {
+            return rows >= SEARCHED_ROWS_MAX || bytes >= ROW_BYTES_MAX;
+        }
+    }
+
+    /// Collects the keys that match.
+    private final class Visit implements Keyspace.KeyVisitor {
+        private final int rowsMax;
+        private final long logMicros;
+        private final @Nullable Glob glob;
+        private final Bytes type;
+        private final List<Bytes> found = new ArrayList<>();
+        private Bytes last = Bytes.EMPTY;
+        private long bytes;
+        private int rows;
+
+        /// Whether expired keys do not count.
+        private boolean liveOnly;
+
+        Visit(int rowsMax, long logMicros, @Nullable Glob glob, Bytes type) {
+            this.rowsMax = rowsMax;
+            this.logMicros = logMicros;
+            this.glob = glob;
+            this.type = type;
+        }
+
+        KeyPage run(VShardSet vshards, Bytes start) {
+            Bytes from = start;
+            for (int v = vshards.next(0); v >= 0; v = vshards.next(v + 1)) {
+                keys.visit(v, from, this);
+                from = Bytes.EMPTY;
+                if (isFull()) {
+                    return new KeyPage(v, last, false, rows, found);
+                }
+            }
+            return new KeyPage(-1, Bytes.EMPTY, false, rows, found);
+        }
+
+        @Override
+        public boolean key(Bytes key, Bytes row) {
+            boolean live = Cell.isLive(row, logMicros);
+            rows += live || !liveOnly ? 1 : 0;
+            bytes += key.length() + row.length();
+            last = key;
+            if (live
+                    && (type.isEmpty() || type.equals(Cell.typeOf(row)))
+                    && (glob == null || glob.matches(key))) {
+                found.add(key);
+            }
+            return !isFull();
+        }
+
+        private boolean isFull() {
+            return rows >= rowsMax || bytes >= ROW_BYTES_MAX;
+        }
+    }
+}

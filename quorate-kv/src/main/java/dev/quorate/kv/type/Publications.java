@@ -1,0 +1,63 @@
+package dev.quorate.kv.type;
+
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.types.ClusterVersion.V2;
+
+import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.ChannelUse;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.InTransaction;
+import dev.quorate.types.Bytes;
+import java.util.List;
+
+/// Executes the commands that send a message to subscribers.
+public final class Publications {
+    private static final CommandFamily<CallHandler<Publications>> PUBSUB =
+            new CommandFamily<>(CommandGroup.PUBSUB);
+
+    /// The definitions of these commands.
+    public static final List<CommandDefinition<CallHandler<Publications>>> COMMANDS =
+            List.of(
+                    PUBSUB.command("publish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
+                            .channels(ChannelUse.FIRST)
+                            .inTransaction(InTransaction.QUEUED)
+                            .since(V2)
+                            .doc(
+                                    "2.0.0",
+                                    "O(N)",
+                                    "Sends a message to the subscribers of a channel.")
+                            .differs(
+                                    "Answers the number of receivers on this node, and 0 in scripts"
+                                            + " and transactions.")
+                            .runs(on -> on.publish(/* isSharded= */ false)),
+                    PUBSUB.command("spublish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
+                            .key(1)
+                            .channels(ChannelUse.FIRST)
+                            .since(V2)
+                            .doc(
+                                    "7.0.0",
+                                    "O(N)",
+                                    "Sends a message to the subscribers of a shard channel.")
+                            .differs(
+                                    "Answers the number of receivers on this node, and 0 in scripts"
+                                            + " and transactions.")
+                            .runs(on -> on.publish(/* isSharded= */ true)));
+
+    private final Invocation call;
+
+    public Publications(Invocation call) {
+        this.call = call;
+    }
+
+    private Reply publish(boolean isSharded) {
+        Bytes channel = call.words().next();
+        call.keys().publish(channel, new PublishedMessage(isSharded, call.words().next()));
+        return new Reply.Int(0);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Entries of streams for one answer, as far as there is room.
+final class StreamEntries {
+    /// Content of an entry that does not exist any more.
+    static final Bytes NONE = StreamRows.content(List.of());
+
+    private static final long BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+
+    /// Size of a name and of the sequences around an entry.
+    private static final long ENTRY_BYTES = 5 * Reply.HEADER_BYTES;
+
+    private static final long PART_BYTES = Reply.HEADER_BYTES - Integer.BYTES;
+
+    private long bytes;
+    private int count;
+
+    /// Whether an entry has room, which is then used.
+    boolean hasRoom(Bytes content) {
+        // the content begins with the number of its parts
+        long size = ENTRY_BYTES + content.length() + content.asBuffer().getInt() * PART_BYTES;
+        if (bytes + size > BYTES_MAX || count == Elements.MOVED_MAX) {
+            return false;
+        }
+        bytes += size;
+        count++;
+        return true;
+    }
+
+    /// Refuses a command whose answer must be complete.
+    void require(Bytes content) {
+        if (!hasRoom(content)) {
+            throw new LimitExceeded(
+                    "ERR the answer exceeds "
+                            + BYTES_MAX
+                            + " bytes or "
+                            + Elements.MOVED_MAX
+                            + " entries: use COUNT");
+        }
+    }
+
+    static Reply reply(StreamId id, Bytes content) {
+        List<Reply> parts = Elements.bulks(StreamRows.fieldsAndValues(content));
+        return Reply.list(id.reply(), new Reply.Sequence(parts));
+    }
+
+    /// The entries in a range, in their order or from the last to the first.
+    ///
+    /// @param last inclusive
+    /// @param most 0 for no limit
+    List<Reply> range(
+            StreamRows rows, StreamId first, StreamId last, long most, boolean isBackward) {
+        List<Reply> found = new ArrayList<>();
+        StreamRows.EntryVisitor visitor =
+                (id, content) -> {
+                    require(content);
+                    found.add(reply(id, content));
+                    return found.size() != most;
+                };
+        if (isBackward) {
+            rows.visitEntriesBack(first, last, visitor);
+        } else {
+            rows.visitEntries(first, last, visitor);
+        }
+        return found;
+    }
+}

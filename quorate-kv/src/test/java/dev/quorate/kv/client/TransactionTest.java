@@ -1,0 +1,51 @@
+package dev.quorate.kv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.server.Client;
+import dev.quorate.kv.server.RunningServer;
+import dev.quorate.types.ClusterVersion;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TransactionTest {
+    @RegisterExtension private final RunningServer running = new RunningServer(ListenerRole.PLAIN);
+
+    private final Client client = running.connect();
+
+    private String exceedLimit() throws IOException {
+        client.call("MULTI");
+        client.call("INCR {t}a");
+        client.call("SETBIT {t}b 10000000 1");
+        return client.call("EXEC");
+    }
+
+    @Test
+    void theClusterVersionChoosesTheSemantics() throws IOException {
+        running.cluster().version(ClusterVersion.V3);
+        assertThat(exceedLimit()).startsWith("[:1, -ERR bit offset");
+
+        running.cluster().version(ClusterVersion.V4);
+        assertThat(exceedLimit()).startsWith("-EXECABORT ");
+        assertThat(client.call("GET {t}a")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UNWATCH", "RESET"})
+    void watchedKeysAreLimitedAndFreed(String end) throws IOException {
+        String watch = "WATCH {t}" + "k".repeat(60_000);
+        for (int i = 0; i < 69; i++) {
+            assertThat(client.call(watch + i)).isEqualTo("+OK");
+        }
+        assertThat(client.call(watch + 0)).as("a repetition needs no memory").isEqualTo("+OK");
+        assertThat(client.call(watch)).startsWith("-ERR the list of watched keys exceeds");
+
+        client.call(end);
+
+        assertThat(client.call(watch)).isEqualTo("+OK");
+    }
+}

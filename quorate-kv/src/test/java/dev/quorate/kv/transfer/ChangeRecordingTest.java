@@ -1,0 +1,233 @@
+package dev.quorate.kv.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.StateMachine.Command;
+import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RowChange;
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.Expiry;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.engine.EngineReference;
+import dev.quorate.kv.engine.MemoryEngine;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.kv.state.TestMachine;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.shard.ShardTable;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The rows that a group records for an archive.
+class ChangeRecordingTest {
+    private static final int SLOT = KeySlot.of(Bytes.utf8("{t}").toByteArray());
+    private static final VShardId VSHARD = KeySlot.vshardOfSlot(SLOT);
+    private static final int PAGE_BYTES = 1_000;
+
+    private static final String[] COMMANDS = {
+        "rpush {t}l a b c",
+        "lpop {t}l",
+        "ltrim {t}l 0 5",
+        "sadd {t}s a b c",
+        "spop {t}s",
+        "zadd {t}z 1 a 2 b -3 c",
+        "zremrangebyrank {t}z 0 0",
+        "copy {t}z {t}x replace",
+        "rename {t}l {t}k",
+        "xadd {t}q maxlen 3 * a 1 b 2",
+        "xgroup create {t}q g 0 mkstream",
+        "xreadgroup group g one count 2 streams {t}q >",
+        "xgroup destroy {t}q g",
+        "copy {t}q {t}r replace",
+        "hincrbyfloat {t}h a 0.5",
+        "setbit {t}b 9 1",
+    };
+
+    private static Bytes write(String line) {
+        List<Bytes> words = Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList();
+        return WriteCodec.encode(new KvWrite.Call(new DataCall(SLOT, words, 1 << 20)));
+    }
+
+    private static KvWrite set(int bytes, Expiry expiry) {
+        return new KvWrite.Set(
+                Bytes.utf8("{t}a"),
+                Bytes.wrap(new byte[bytes]),
+                KvWrite.Condition.ALWAYS,
+                KvWrite.Answer.OK,
+                expiry);
+    }
+
+    private static ExportRequest.Changes ask(TestMachine of, ExportRequest request) {
+        return ask(of.machine, request);
+    }
+
+    private static ExportRequest.Changes ask(KvStateMachine of, ExportRequest request) {
+        QueryContext context = new QueryContext(1, 1, 1, Long.MAX_VALUE);
+        return ExportRequest.Changes.decode(of.query(request.encode(), context));
+    }
+
+    private static List<RowChange> changes(TestMachine of) {
+        List<RowChange> all = new ArrayList<>();
+        ExportRequest.Changes page = ask(of, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES));
+        while (true) {
+            assertThat(page.isKnown()).isTrue();
+            all.addAll(RowChange.list(page.rows()));
+            if (page.next() == page.end()) {
+                return all;
+            }
+            page = ask(of, new ExportRequest.ReadChanges(7, page.next(), PAGE_BYTES));
+        }
+    }
+
+    /// Rows of vShards, without group and generation.
+    private static Map<String, String> rows(TestMachine of) {
+        Map<String, String> rows = new TreeMap<>();
+        of.rows()
+                .forEach((row, value) -> {
+                    Bytes key = Bytes.wrap(HexFormat.of().parseHex(row));
+                    if (Rows.shardOf(key) >= 0) {
+                        rows.put(hex(Rows.suffix(key)), value);
+                    }
+                });
+        return rows;
+    }
+
+    private static String hex(Bytes bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+
+    @Test
+    void changesUpToAnyMomentGiveTheRowsOfThatMoment() {
+        Random random = new Random(28);
+        TestMachine recorded = new TestMachine();
+        TestMachine stopped = new TestMachine();
+        for (String command : COMMANDS) {
+            recorded.machine.apply(List.of(recorded.next(write(command))));
+            stopped.machine.apply(List.of(stopped.next(write(command))));
+        }
+        Map<String, String> replayed = rows(recorded);
+        ask(recorded, new ExportRequest.RecordChanges(7, 1 << 24));
+        long moment = 0;
+        List<Command> batch = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            Bytes write = write(COMMANDS[random.nextInt(COMMANDS.length)]);
+            if (i < 500) {
+                Command command = stopped.next(write);
+                stopped.machine.apply(List.of(command));
+                moment = command.stampMicros();
+            }
+            batch.add(recorded.next(write));
+            if (random.nextInt(30) == 0) {
+                recorded.machine.apply(batch);
+                batch.clear();
+            }
+        }
+
+        for (RowChange change : changes(recorded)) {
+            if (change.micros() <= moment && change.value() == null) {
+                replayed.remove(hex(change.row()));
+            } else if (change.micros() <= moment) {
+                replayed.put(hex(change.row()), hex(change.value()));
+            }
+            assertThat(change.vshard()).isEqualTo(VSHARD);
+        }
+        assertThat(replayed).isEqualTo(rows(stopped));
+    }
+
+    @Test
+    void aVShardThatWasGivenAwayIsNotRecorded() {
+        TestMachine source = new TestMachine();
+        ask(source, new ExportRequest.RecordChanges(7, 1 << 24));
+        source.write(set(10, new Expiry.At(9_000_000)));
+        int before = changes(source).size();
+
+        ShardTable table = new ShardTable(List.of());
+        for (ShardChange step :
+                List.of(
+                        new ShardChange.Freeze(VSHARD, 1, 1),
+                        new ShardChange.HandOver(VSHARD, 1, 1))) {
+            Command next = source.next(Bytes.EMPTY);
+            ShardTable.Decision decision = table.decide(step, next.index(), next.stampMicros());
+            Command command =
+                    new Command(
+                            next.index(),
+                            next.stampMicros(),
+                            Bytes.EMPTY,
+                            decision.remember(),
+                            decision.forget());
+            table.applied(decision, source.machine.apply(List.of(command)).getFirst());
+        }
+        source.at(10_000_000).tick(); // removes the expired key, which has another owner now
+
+        assertThat(before).isPositive();
+        assertThat(changes(source)).hasSize(before);
+        ask(source, new ExportRequest.RecordChanges(7, 1 << 24));
+        source.machine.apply(List.of(source.next(write("rpush {t}l a"))));
+        assertThat(changes(source)).as("known from the kept rows").isEmpty();
+    }
+
+    @Test
+    void aRecordingThatNeedsTooMuchMemoryKeepsWhatWasBefore() {
+        TestMachine test = new TestMachine();
+        ask(test, new ExportRequest.RecordChanges(7, 1_000));
+        test.write(set(500, new Expiry.Never()));
+        long next = ask(test, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES)).end();
+        ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES));
+        test.write(set(500, new Expiry.Never()));
+        assertThat(ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES)).missedMicros())
+                .as("the first row was dropped, so there was room")
+                .isEqualTo(Long.MAX_VALUE);
+
+        test.write(set(500, new Expiry.At(9_000_000)));
+        test.write(set(1, new Expiry.Never()));
+        ExportRequest.Changes last = ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES));
+        List<RowChange> rows = RowChange.list(last.rows());
+        assertThat(rows).as("no row of the entry without room").hasSize(1);
+        assertThat(last.missedMicros()).isGreaterThan(rows.getFirst().micros());
+        assertThat(last.end()).isEqualTo(next + 1);
+    }
+
+    @Test
+    void theRecordingsOfANodeShareTheirMemory() {
+        EngineReference engine = EngineReference.first(new MemoryEngine());
+        List<KvStateMachine> groups = new ArrayList<>();
+        for (long group = 1; group <= 3; group++) {
+            groups.add(new KvStateMachine(engine.another(), new GroupId(group), null));
+        }
+        engine.close();
+        ExportRequest record = new ExportRequest.RecordChanges(7, 1_500);
+        groups.forEach(group -> ask(group, record));
+        long[] index = {0};
+        groups.forEach(group -> {
+            Bytes write = WriteCodec.encode(set(500, new Expiry.Never()));
+            index[0]++;
+            group.apply(List.of(new Command(index[0], index[0], write)));
+        });
+        assertThat(groups.stream().map(ChangeRecordingTest::isComplete))
+                .containsExactly(true, true, false);
+
+        ask(groups.get(2), record);
+        groups.getFirst().close();
+        Bytes write = WriteCodec.encode(set(500, new Expiry.Never()));
+        groups.get(2).apply(List.of(new Command(9, 9, write)));
+        assertThat(isComplete(groups.get(2))).as("the closed group has left room").isTrue();
+        groups.subList(1, 3).forEach(KvStateMachine::close);
+    }
+
+    private static boolean isComplete(KvStateMachine group) {
+        return ask(group, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES)).missedMicros()
+                == Long.MAX_VALUE;
+    }
+}

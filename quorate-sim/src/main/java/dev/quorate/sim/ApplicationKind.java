@@ -1,6 +1,10 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.sim.world.ApplicationMachine;
+import dev.quorate.sim.world.MachineKind;
+import dev.quorate.sim.world.ServiceAudit;
+import dev.quorate.sim.world.Variant;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 

@@ -1,5 +1,8 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+
 /// A scenario for a [SimApplication], which [SimMain] runs, replays and shrinks like a [Scenario].
 public interface ApplicationScenario {
     /// The name on command lines.

@@ -1,6 +1,7 @@
 package dev.quorate.sim;
 
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.sim.cluster.SimNetwork;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;

@@ -28,7 +28,8 @@ public final class Faults {
     /// @param delayMax longest network delay, except for late messages
     /// @param forceMin shortest disk force
     /// @param forceMax longest disk force, except on slow disks
-    record Delays(Duration downMax, Duration delayMax, Duration forceMin, Duration forceMax) {}
+    public record Delays(
+            Duration downMax, Duration delayMax, Duration forceMin, Duration forceMax) {}
 
     private final EnumMap<FaultKind, Double> rates;
     private final Delays delays;
@@ -58,11 +59,11 @@ public final class Faults {
         return lossesMax;
     }
 
-    Duration delayMin() {
+    public Duration delayMin() {
         return DELAY_MIN;
     }
 
-    Delays delays() {
+    public Delays delays() {
         return delays;
     }
 
@@ -91,7 +92,7 @@ public final class Faults {
     }
 
     /// Exactly the given kinds, with their frequency here or else their usual one.
-    Faults exactly(Collection<FaultKind> wanted) {
+    public Faults exactly(Collection<FaultKind> wanted) {
         EnumMap<FaultKind, Double> others = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : wanted) {
             others.put(kind, rates.getOrDefault(kind, kind.usual()));

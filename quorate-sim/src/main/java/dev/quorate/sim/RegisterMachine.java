@@ -3,6 +3,9 @@ package dev.quorate.sim;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.sim.world.RegisterShards;
+import dev.quorate.sim.world.RegisterState;
+import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.ByteArrayOutputStream;
@@ -71,7 +74,7 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     }
 
     /// The value of a register, or a list with its log times; empty if it was never written.
-    long[] content(boolean isList, long number) {
+    public long[] content(boolean isList, long number) {
         return state.content(isList, number);
     }
 
@@ -109,13 +112,13 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     }
 
     /// Sets [RegisterState#STRAY] without a log entry.
-    void stray(long value) {
+    public void stray(long value) {
         state.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
         durable.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
     }
 
     /// The value of [RegisterState#STRAY].
-    long stray() {
+    public long stray() {
         return state.read(RegisterState.STRAY);
     }
 

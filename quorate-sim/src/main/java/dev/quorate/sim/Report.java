@@ -1,5 +1,9 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.cluster.Invariants;
+import dev.quorate.sim.cluster.SimNode;
+import dev.quorate.sim.workload.RequestClient;
+import dev.quorate.sim.world.World;
 import java.util.List;
 
 /// Figures of one run.

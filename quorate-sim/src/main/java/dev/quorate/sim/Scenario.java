@@ -1,6 +1,12 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.Variant.Shape;
+import dev.quorate.sim.workload.Workload;
+import dev.quorate.sim.world.FaultEvent;
+import dev.quorate.sim.world.MachineKind;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+import dev.quorate.sim.world.Variant.Shape;
+import dev.quorate.sim.world.World;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

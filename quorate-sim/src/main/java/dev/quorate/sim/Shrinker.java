@@ -1,6 +1,9 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.Variant.Shape;
+import dev.quorate.sim.world.FaultEvent;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+import dev.quorate.sim.world.Variant.Shape;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -214,7 +214,7 @@ public record SimConfig(
 
     /// Upper bound of the number of events in a span of simulated time; more indicate an endless
     /// loop.
-    long eventsIn(Duration span) {
+    public long eventsIn(Duration span) {
         double beats = 1e9 / timing.heartbeat().toNanos();
         double perSecond = 100_000 + beats * groups * replicas * 40;
         return 200_000 + (long) (perSecond * span.toNanos() / 1e9);

@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.cluster.PowerCut;
 import dev.quorate.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -227,7 +228,7 @@ public final class SimDisk implements Disk {
     }
 
     /// Copies all files. The returned action restores exactly these files.
-    Runnable copy() {
+    public Runnable copy() {
         TreeMap<String, byte[]> then = new TreeMap<>();
         names.forEach((name, inode) -> then.put(name, inode.seen.clone()));
         return () -> {

@@ -3,6 +3,7 @@ package dev.quorate.sim;
 import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.Shrinker.Failure;
 import dev.quorate.sim.SimRequest.AfterFailure;
+import dev.quorate.sim.world.SimTrace;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.world.Variant;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;

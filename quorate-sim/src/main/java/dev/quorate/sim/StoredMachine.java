@@ -2,6 +2,8 @@ package dev.quorate.sim;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.service.Services;
+import dev.quorate.sim.world.ApplicationMachine;
+import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.types.GroupId;
 
 /// A state machine together with its storage, which outlives crashes of the node.

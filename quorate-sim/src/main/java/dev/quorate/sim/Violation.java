@@ -17,11 +17,11 @@ public sealed class Violation extends RuntimeException {
     public static final class SafetyViolation extends Violation {
         private static final long serialVersionUID = 1L;
 
-        SafetyViolation(String message) {
+        public SafetyViolation(String message) {
             super(message);
         }
 
-        SafetyViolation(String message, Throwable cause) {
+        public SafetyViolation(String message, Throwable cause) {
             super(message, cause);
         }
     }
@@ -30,7 +30,7 @@ public sealed class Violation extends RuntimeException {
     public static final class LivenessViolation extends Violation {
         private static final long serialVersionUID = 1L;
 
-        LivenessViolation(String message) {
+        public LivenessViolation(String message) {
             super(message);
         }
     }

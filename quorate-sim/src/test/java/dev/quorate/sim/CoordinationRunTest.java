@@ -2,6 +2,8 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
 import dev.quorate.types.ClusterVersion;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,7 +3,8 @@ package dev.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.RaftConfig.Limits;
-import dev.quorate.sim.CrashPoint.Step;
+import dev.quorate.sim.cluster.CrashPoint;
+import dev.quorate.sim.cluster.CrashPoint.Step;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;

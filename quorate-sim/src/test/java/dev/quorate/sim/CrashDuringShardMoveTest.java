@@ -2,7 +2,8 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.CrashPoint.Step;
+import dev.quorate.sim.cluster.CrashPoint;
+import dev.quorate.sim.cluster.CrashPoint.Step;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;

@@ -15,6 +15,8 @@ import dev.quorate.recovery.MetadataReplay;
 import dev.quorate.recovery.RecoveryPlan;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.recovery.SurvivingReplica;
+import dev.quorate.sim.cluster.SimNode;
+import dev.quorate.sim.invariant.LogModel;
 import dev.quorate.storage.JournalReader;
 import dev.quorate.storage.JournalReport;
 import dev.quorate.types.GroupId;

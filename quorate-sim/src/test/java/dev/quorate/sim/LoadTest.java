@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sim.operator.SyntheticLoad;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sim.invariant.MigrationCheck;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;

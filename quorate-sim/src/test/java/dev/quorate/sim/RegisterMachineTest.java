@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.sim.world.RegisterState;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.TreeSet;

@@ -3,6 +3,8 @@ package dev.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.Scenario.Draw;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
 import org.junit.jupiter.api.Test;
 
 /// VShards move between groups while clients work; the scenario checks every answer.

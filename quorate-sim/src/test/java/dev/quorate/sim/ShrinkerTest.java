@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.Shrinker.Failure;
-import dev.quorate.sim.Variant.Shape;
 import dev.quorate.sim.Violation.LivenessViolation;
 import dev.quorate.sim.Violation.SafetyViolation;
+import dev.quorate.sim.world.FaultEvent;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+import dev.quorate.sim.world.Variant.Shape;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

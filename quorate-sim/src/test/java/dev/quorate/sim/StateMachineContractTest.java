@@ -7,6 +7,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.Services;
+import dev.quorate.sim.world.RegisterState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.List;

@@ -1,0 +1,135 @@
+package dev.quorate.sim.cluster;
+
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimDisk;
+import dev.quorate.sim.world.World;
+import java.util.List;
+
+/// The disk of one node with injected faults: slowness, lack of space, failures and data loss.
+public final class FaultyDisk {
+    private static final long CAPACITY_BYTES = 1L << 30;
+
+    private final World world;
+    private final Prng random;
+    private final SimDisk disk;
+    private long slowUntilNanos;
+    private long slowestNanos;
+    private int fills;
+    private boolean refusesState;
+    private boolean hasIgnoredForces;
+
+    FaultyDisk(World world, Prng random) {
+        this.world = world;
+        this.random = random;
+        disk = new SimDisk(random.fork(), CAPACITY_BYTES);
+    }
+
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /// Duration of the next force.
+    long forceNanos() {
+        Faults.Delays delays = world.faults.delays();
+        return world.nowNanos() < slowUntilNanos
+                ? 50_000_000L + random.nextLong(slowestNanos - 50_000_000L)
+                : random.between(delays.forceMin(), delays.forceMax());
+    }
+
+    /// Makes forces slow for a while.
+    ///
+    /// @param mostNanos duration of the longest force
+    void slow(long nanos, long mostNanos) {
+        slowestNanos = mostNanos;
+        slowUntilNanos = world.nowNanos() + nanos;
+    }
+
+    /// Leaves space for at most one more file of the usual size for a while.
+    void fill(long nanos) {
+        int mine = ++fills;
+        refusesState = random.nextBoolean();
+        disk.limit(disk.usedBytes() + random.nextLong(2L * world.config.shell().segmentBytes()));
+        world.events.after(
+                nanos,
+                () -> {
+                    if (fills == mine) {
+                        restoreSpace();
+                    }
+                });
+    }
+
+    private void restoreSpace() {
+        refusesState = false;
+        disk.limit(CAPACITY_BYTES);
+    }
+
+    /// Whether there is also no space for files other than the journal.
+    boolean refusesState() {
+        return refusesState;
+    }
+
+    /// Flips one stored bit of a journal file.
+    ///
+    /// @return whether there was a file
+    boolean flipBit() {
+        List<String> segments = segments();
+        if (segments.isEmpty()) {
+            return false;
+        }
+        String file = random.pick(segments);
+        disk.flipBit(file, random.nextLong(disk.size(file)), random.nextInt(8));
+        return true;
+    }
+
+    /// Makes a sector of a journal file unreadable.
+    ///
+    /// @return whether there was a file
+    boolean damageSector() {
+        List<String> segments = segments();
+        if (segments.isEmpty()) {
+            return false;
+        }
+        String file = random.pick(segments);
+        disk.damageSector(file, random.nextLong(disk.size(file)));
+        return true;
+    }
+
+    /// Deletes the newest journal file, like a directory restored from a copy.
+    ///
+    /// @return whether there was a file
+    boolean loseNewestFile() {
+        List<String> segments = segments();
+        if (segments.isEmpty()) {
+            return false;
+        }
+        disk.lose(segments.getLast());
+        return true;
+    }
+
+    /// Ignores forces until the next power failure.
+    void ignoreForces() {
+        hasIgnoredForces = true;
+        disk.ignoreForces();
+    }
+
+    /// Whether forces were ever ignored. If so, data can be missing without any sign of it.
+    boolean everIgnoredForces() {
+        return hasIgnoredForces;
+    }
+
+    boolean isFailing() {
+        return disk.isFailing();
+    }
+
+    /// Ends lack of space and slowness.
+    void calm() {
+        slowUntilNanos = 0;
+        fills++;
+        restoreSpace();
+    }
+
+    private List<String> segments() {
+        return disk.list().stream().filter(file -> file.endsWith(".segment")).toList();
+    }
+}

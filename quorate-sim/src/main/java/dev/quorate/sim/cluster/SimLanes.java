@@ -1,0 +1,236 @@
+package dev.quorate.sim.cluster;
+
+import dev.quorate.api.StateMachine.Checkpoint;
+import dev.quorate.api.StateMachine.SnapshotReader;
+import dev.quorate.core.MetadataSnapshot;
+import dev.quorate.core.NodeEffect.ForJournal;
+import dev.quorate.core.NodeEffect.ForMetadata;
+import dev.quorate.core.NodeEffect.ForStateMachine;
+import dev.quorate.core.NodeInput;
+import dev.quorate.core.ReplicaRecord;
+import dev.quorate.lane.CheckResources;
+import dev.quorate.lane.JournalWorker;
+import dev.quorate.lane.MetadataStore;
+import dev.quorate.lane.MetadataWorker;
+import dev.quorate.lane.NoSpace;
+import dev.quorate.lane.ReplicaList;
+import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateMachineWorker;
+import dev.quorate.lane.StateStore;
+import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.cluster.SimLog.Injected;
+import dev.quorate.storage.Journal;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The lanes of one simulated process: the production workers on simulated files, with one lane for
+/// the journal, two for state machines and one for group 0's state.
+public final class SimLanes {
+    /// Why a fetched snapshot could not be restored.
+    static final String DAMAGED = "the fetched snapshot is damaged";
+
+    /// So low that commands are applied while a state is scanned.
+    private static final long CHECK_BYTES_PER_SECOND = 100_000;
+
+    private final SimNode node;
+    private final SimStorage storage;
+    private final SimMachines factory;
+    private final SimLane<List<ForJournal>> journal;
+    private final List<SimLane<ForStateMachine>> machines = new ArrayList<>();
+    private final SimLane<ForMetadata> metadata;
+    private List<ForJournal> journalTurn = new ArrayList<>();
+
+    SimLanes(SimNode node, SimStorage storage, Journal opened) {
+        this.node = node;
+        this.storage = storage;
+        factory = new SimMachines(node, storage.machines);
+        SimLog log = new SimLog(node);
+        Snapshots snapshots = new Snapshots();
+        journal =
+                new SimLane<>(
+                        node,
+                        new JournalWorker(opened, new Created(), this::post, log),
+                        storage.disk::forceNanos,
+                        node::diesWhileWriting);
+        long flushNanos = node.world().config.shell().flushEvery().toNanos();
+        for (int i = 0; i < 2; i++) {
+            long firstNanos = node.now().nanos() + node.random().nextLong(flushNanos);
+            machines.add(
+                    new SimLane<>(
+                            node,
+                            new StateMachineWorker(
+                                    factory,
+                                    snapshots,
+                                    StateStore.NONE,
+                                    new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
+                                    this::post,
+                                    log,
+                                    flushNanos,
+                                    firstNanos),
+                            this::applyNanos,
+                            () -> false));
+        }
+        metadata =
+                new SimLane<>(
+                        node,
+                        new MetadataWorker(new StateFile(), snapshots, this::post, log),
+                        storage.disk::forceNanos,
+                        () -> false);
+    }
+
+    void start() {
+        machines.forEach(SimLane::start);
+    }
+
+    private long applyNanos() {
+        return 1_000 + node.random().nextLong(node.world().config.shell().applyCost().toNanos());
+    }
+
+    private void post(NodeInput completion) {
+        switch (completion) {
+            case NodeInput.JournalFailed(String cause) -> node.journalFailed(cause);
+            case NodeInput.JournalRoom(NodeInput.Room room) when room == NodeInput.Room.NONE -> {
+                node.world().disksFull++;
+                node.post(completion);
+            }
+            default -> node.post(completion);
+        }
+    }
+
+    void submit(ForJournal effect) {
+        journalTurn.add(effect);
+    }
+
+    void submit(ForStateMachine effect) {
+        machines.get((int) (effect.group().value() % machines.size())).submit(effect);
+    }
+
+    void submit(ForMetadata effect) {
+        metadata.submit(effect);
+    }
+
+    /// Makes the group's state machine throw at its next command.
+    public void poison(GroupId group) {
+        factory.poison(group);
+    }
+
+    /// Ends a turn: the lanes start to work on its effects.
+    void kick() {
+        if (!journalTurn.isEmpty()) {
+            journal.submit(journalTurn);
+            journalTurn = new ArrayList<>();
+        }
+        journal.kick();
+        machines.forEach(SimLane::kick);
+        metadata.kick();
+    }
+
+    boolean isIdle() {
+        return journal.isIdle() && metadata.isIdle() && machines.stream().allMatch(SimLane::isIdle);
+    }
+
+    boolean isJournalIdle() {
+        return journal.isIdle();
+    }
+
+    /// The process dies: of the work under way, a part may have been done.
+    ///
+    /// @return whether the journal was torn
+    boolean tear(Prng random) {
+        boolean torn = false;
+        if (random.nextBoolean() && !storage.disk.isFailing()) {
+            storage.disk.disk().cutPowerAfter(random.nextInt(8));
+            try {
+                torn = journal.tear(random);
+            } catch (PowerCut _) {
+                torn = true;
+            }
+        }
+        machines.forEach(lane -> lane.tear(random));
+        metadata.tear(random);
+        return torn;
+    }
+
+    /// The replicas that were created, listed outside the journal.
+    private final class Created implements ReplicaList {
+        private final List<ReplicaRecord> unsaved = new ArrayList<>();
+
+        @Override
+        public void created(ReplicaRecord replica) {
+            unsaved.add(replica);
+        }
+
+        @Override
+        public void save() {
+            unsaved.forEach(storage::created);
+            unsaved.clear();
+        }
+    }
+
+    /// The file with group 0's state.
+    private final class StateFile implements MetadataStore {
+        @Override
+        public void save(MetadataSnapshot state) {
+            if (storage.disk.refusesState()) {
+                throw new NoSpace("no space for the state of group 0");
+            }
+            node.sawState(GroupId.METADATA, state.position().index(), hash(state.state()));
+            storage.kept = state;
+        }
+
+        @Override
+        public void delete() {
+            storage.kept = null;
+        }
+    }
+
+    /// The node's snapshots, as its lanes use them.
+    private final class Snapshots implements SnapshotExchange {
+        @Override
+        public void take(
+                GroupId group, LogPosition position, long stampMicros, Checkpoint checkpoint) {
+            SimSnapshots.Content content = storage.snapshots.freeze(group, checkpoint);
+            long hash =
+                    group.equals(GroupId.METADATA)
+                            ? hash(content.bytes())
+                            : node.world().machines.snapshotHash(content.bytes());
+            node.sawState(group, position.index(), hash);
+            node.post(
+                    new NodeInput.SnapshotTaken(
+                            group, position, stampMicros, content.sizeBytes(), content.sha256()));
+        }
+
+        @Override
+        public Content fetched(GroupId group, SnapshotMeta meta) {
+            SimSnapshots.Content content = storage.snapshots.toInstall(node, group, meta);
+            return new Content() {
+                private final SnapshotReader reader =
+                        content == null
+                                ? (_, _, _) -> {
+                                    throw new Injected(DAMAGED);
+                                }
+                                : content.reader();
+
+                @Override
+                public int read(byte[] bytes, int offset, int length) {
+                    return reader.read(bytes, offset, length);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+
+    private static long hash(Bytes state) {
+        long hash = state.length();
+        for (int i = 0; i < state.length(); i++) {
+            hash = hash * 31 + state.at(i);
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,246 @@
+package dev.quorate.sim.cluster;
+
+import dev.quorate.api.GoneBack;
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateExport;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.StateScan;
+import dev.quorate.api.StorageFull;
+import dev.quorate.sim.FaultKind;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.sim.cluster.SimLog.Injected;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The state machines of one node, with the faults of a storage engine: it may find the disk full,
+/// lose what was not flushed, or fail.
+final class SimMachines implements StateMachineFactory {
+    /// Why a state machine failed that was told to.
+    static final String POISONED = "poisoned";
+
+    private static final double CALLS_PER_FLUSH = 20;
+
+    private final SimNode node;
+    private final Map<GroupId, StoredMachine> stored;
+    private final TreeSet<GroupId> poisoned = new TreeSet<>();
+
+    /// @param stored the machines as the node's storage holds them; new ones are added
+    SimMachines(SimNode node, Map<GroupId, StoredMachine> stored) {
+        this.node = node;
+        this.stored = stored;
+    }
+
+    /// Makes the group's state machine throw at its next command.
+    void poison(GroupId group) {
+        poisoned.add(group);
+    }
+
+    @Override
+    public StateMachine open(GroupId group) {
+        requireSpace();
+        StoredMachine machine = stored.computeIfAbsent(group, node.world().machines::create);
+        StoredMachine running = machine.runBy(node.storage.build);
+        return running instanceof ShardedStateMachine sharded
+                ? new OpenedShards(group, running, sharded)
+                : new Opened(group, running);
+    }
+
+    @Override
+    public void discard(GroupId group) {
+        stored.remove(group);
+    }
+
+    private void requireSpace() {
+        if (node.storage.disk.refusesState()) {
+            throw new StorageFull("no space for state", null);
+        }
+    }
+
+    /// An open machine.
+    private class Opened implements StateMachine {
+        private final GroupId group;
+        private final StoredMachine machine;
+        private boolean ended;
+
+        Opened(GroupId group, StoredMachine machine) {
+            this.group = group;
+            this.machine = machine;
+        }
+
+        @Override
+        public List<Bytes> apply(List<Command> commands) {
+            if (poisoned.remove(group)) {
+                throw new Injected(POISONED);
+            }
+            requireSpace();
+            double chance = node.world().faults.of(FaultKind.GONE_BACK) / CALLS_PER_FLUSH;
+            if (chance > 0 && node.random().chance(chance)) {
+                // after a part of the commands: any number of them may be durable
+                machine.apply(commands.subList(0, 1 + node.random().nextInt(commands.size())));
+                loseUnflushed();
+                throw new GoneBack("the engine was reopened");
+            }
+            return machine.apply(commands);
+        }
+
+        @Override
+        public void prepareFlush() {
+            machine.prepareFlush();
+        }
+
+        @Override
+        public boolean startFlush() {
+            beforeFlush();
+            return machine.startFlush();
+        }
+
+        @Override
+        public void flush() {
+            beforeFlush();
+            machine.flush();
+        }
+
+        private void beforeFlush() {
+            requireSpace();
+            double chance = node.world().faults.of(FaultKind.GONE_BACK);
+            if (chance > 0 && machine.hasToLose() && node.random().chance(chance)) {
+                loseUnflushed();
+                throw new GoneBack("the engine was reopened");
+            }
+        }
+
+        private void loseUnflushed() {
+            ended = true;
+            stored.put(group, machine.crashed(node.random()));
+        }
+
+        @Override
+        public void restore(long index, SnapshotReader in) {
+            requireSpace();
+            try {
+                machine.restore(index, in);
+            } catch (Injected damage) {
+                if (node.random().nextBoolean()) {
+                    machine.destroy();
+                }
+                throw damage;
+            }
+            node.sawState(group, index, machine.stateHash());
+        }
+
+        @Override
+        public void destroy() {
+            ended = true;
+            machine.destroy();
+            stored.remove(group);
+        }
+
+        @Override
+        public void close() {
+            if (!ended) {
+                loseUnflushed();
+            }
+        }
+
+        @Override
+        public long durableApplied() {
+            return machine.durableApplied();
+        }
+
+        @Override
+        public Bytes query(Bytes query, QueryContext context) {
+            return machine.query(query, context);
+        }
+
+        @Override
+        public long tickAtMicros() {
+            return machine.tickAtMicros();
+        }
+
+        @Override
+        public boolean keepsVersions() {
+            return machine.keepsVersions();
+        }
+
+        @Override
+        public List<Remembered> remembered() {
+            return machine.remembered();
+        }
+
+        @Override
+        public @Nullable StateScan scan() {
+            return machine.scan();
+        }
+
+        @Override
+        public long digestOf(Bytes command, Bytes result) {
+            return machine.digestOf(command, result);
+        }
+
+        @Override
+        public Checkpoint checkpoint() {
+            return machine.checkpoint();
+        }
+    }
+
+    /// The same with vShards that can move.
+    private final class OpenedShards extends Opened implements ShardedStateMachine {
+        private final ShardedStateMachine sharded;
+
+        OpenedShards(GroupId group, StoredMachine machine, ShardedStateMachine sharded) {
+            super(group, machine);
+            this.sharded = sharded;
+        }
+
+        @Override
+        public List<VShardId> vshardsOf(Bytes command) {
+            return sharded.vshardsOf(command);
+        }
+
+        @Override
+        public List<VShardId> vshardsOfQuery(Bytes query) {
+            return sharded.vshardsOfQuery(query);
+        }
+
+        @Override
+        public boolean needsTick(long stampMicros) {
+            return sharded.needsTick(stampMicros);
+        }
+
+        @Override
+        public Copy copy(VShardId vshard) {
+            return sharded.copy(vshard);
+        }
+
+        @Override
+        public Bytes loading(Bytes piece, List<Remembered> results) {
+            return sharded.loading(piece, results);
+        }
+
+        @Override
+        public @Nullable StateExport openExport() {
+            return sharded.openExport();
+        }
+
+        @Override
+        public List<String> backupFormats() {
+            return sharded.backupFormats();
+        }
+
+        @Override
+        public boolean isMovable() {
+            return sharded.isMovable();
+        }
+
+        @Override
+        public Bytes removing(VShardId vshard) {
+            return sharded.removing(vshard);
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package dev.quorate.sim.workload;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RoutingTable;
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.ServiceRequest;
+import dev.quorate.session.SessionKey;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.ServiceSimulation.Client;
+import dev.quorate.sim.ServiceSimulation.Model;
+import dev.quorate.sim.ServiceSimulation.Reply;
+import dev.quorate.sim.ServiceSimulation.State;
+import dev.quorate.sim.cluster.ClusterInspector;
+import dev.quorate.sim.cluster.SimNode;
+import dev.quorate.sim.world.ServiceAudit;
+import dev.quorate.sim.world.SimClock;
+import dev.quorate.sim.world.World;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The clients of a [ServiceSimulation]. Each has one operation in progress, which is repeated
+/// until it is answered.
+public final class ServiceWorkload implements SimWorkload, State {
+    private static final int SESSION_EPOCH = 9;
+    private static final long WRITE_MICROS_MAX = 1_800_000_000L;
+
+    private static final int WATCHERS_MAX = 3;
+
+    private final World world;
+    private final List<SimNode> nodes;
+    private final ServiceAudit audit;
+    private final List<VShardId> used;
+    private final Map<ServiceAudit.Key, SimWatcher> watchers = new LinkedHashMap<>();
+    private RoutingTable routing = RoutingTable.EMPTY;
+    private long routingIndex;
+    private final ClusterInspector inspector;
+    private final RequestClient requests;
+    private final Model model;
+    private final Prng random;
+    private final TreeMap<Integer, VShardId> open = new TreeMap<>();
+    private long lastSequence;
+    private boolean running;
+
+    /// @param used receives the vShards that clients write to
+    public ServiceWorkload(
+            World world,
+            List<SimNode> nodes,
+            ClusterInspector inspector,
+            RequestClient requests,
+            Model model,
+            ServiceAudit audit,
+            List<VShardId> used) {
+        this.nodes = nodes;
+        this.audit = audit;
+        this.used = used;
+        this.world = world;
+        this.inspector = inspector;
+        this.requests = requests;
+        this.model = model;
+        random = world.random.fork();
+    }
+
+    @Override
+    public void start() {
+        if (!running) {
+            running = true;
+            observe();
+            for (int client = 0; client < world.config.load().clients(); client++) {
+                if (!open.containsKey(client)) {
+                    think(client);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+    }
+
+    /// Ends the run at the first finding, and lets the watchers count moves.
+    private void observe() {
+        requireNoFinding();
+        watchers.values().forEach(watcher -> watcher.observe(routing()));
+        world.events.after(2_000_000, this::observe);
+    }
+
+    private void requireNoFinding() {
+        if (!audit.finding().isEmpty()) {
+            throw new AssertionError(audit.finding());
+        }
+    }
+
+    /// The newest routing table that any node has had.
+    private RoutingTable routing() {
+        for (SimNode node : nodes) {
+            MetadataView view = node.view();
+            if (view != null && view.index() > routingIndex) {
+                routing = view.routing();
+                routingIndex = view.index();
+            }
+        }
+        return routing;
+    }
+
+    /// A command for the key is sent next.
+    private void use(ServiceAudit.Key key) {
+        if (!used.contains(key.vshard())) {
+            used.add(key.vshard());
+        }
+        if (watchers.size() < WATCHERS_MAX && !watchers.containsKey(key)) {
+            SimWatcher watcher =
+                    new SimWatcher(world, random.pick(nodes), requests, audit, key, routing());
+            watchers.put(key, watcher);
+            watcher.next();
+        }
+    }
+
+    private void think(int client) {
+        long pauseNanos = 1 + random.nextLong(world.config.load().thinkMax().toNanos());
+        world.events.after(
+                pauseNanos,
+                () -> {
+                    if (running) {
+                        model.next(new SimulatedClient(client));
+                        if (!open.containsKey(client)) {
+                            throw new AssertionError("client " + client + " has sent nothing");
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public void probe() {
+        // operations in progress show whether the groups serve
+    }
+
+    /// Whether all groups have a leader, no operation is in progress, and the watchers have every
+    /// change.
+    @Override
+    public boolean allServed() {
+        return unservedGroups().findAny().isEmpty()
+                && watchers.values().stream().allMatch(SimWatcher::isUpToDate);
+    }
+
+    @Override
+    public String unserved() {
+        return Stream.concat(
+                        unservedGroups().map(inspector::describe),
+                        watchers.values().stream()
+                                .filter(watcher -> !watcher.isUpToDate())
+                                .map(watcher -> watcher + " lacks changes"))
+                .collect(joining("; "));
+    }
+
+    private Stream<GroupId> unservedGroups() {
+        Stream<GroupId> groups =
+                routing().groups().isEmpty()
+                        ? Stream.of(GroupId.METADATA, new GroupId(1))
+                        : routing().groups().stream().map(GroupInfo::id);
+        return groups.filter(group ->
+                        !inspector.isLed(group)
+                                || open.values().stream()
+                                        .map(routing::groupOf)
+                                        .anyMatch(group::equals))
+                .filter(inspector::canServe);
+    }
+
+    @Override
+    public int check() {
+        requireNoFinding();
+        model.check(this);
+        return 0;
+    }
+
+    private GroupId groupOf(String key) {
+        return Objects.requireNonNull(routing().groupOf(vshardOf(key)));
+    }
+
+    private static VShardId vshardOf(String key) {
+        return KeySlot.vshardOf(Bytes.utf8(key).toByteArray());
+    }
+
+    @Override
+    public <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
+            Service<C, Q, A> service, String key, Q query) {
+        Bytes payload =
+                new ServiceRequest(service.name(), key, service.queries().encode(query)).encode();
+        Bytes answer =
+                inspector
+                        .machine(groupOf(key))
+                        .orElseThrow()
+                        .query(payload, new QueryContext(0, 0, 0, Long.MAX_VALUE));
+        return switch (reply(service, answer)) {
+            case Reply.Value<A>(A value) -> value;
+            case Reply.Refusal<A>(String sentence) -> throw new IllegalStateException(sentence);
+        };
+    }
+
+    private static <A extends @Nullable Object> Reply<A> reply(
+            Service<?, ?, A> service, Bytes answer) {
+        return switch (ServiceAnswer.decode(answer)) {
+            case ServiceAnswer.Value(Bytes encoded) ->
+                    new Reply.Value<>(service.answers().decode(encoded));
+            case ServiceAnswer.Refused(String sentence) -> new Reply.Refusal<>(sentence);
+        };
+    }
+
+    private record SimulatedOperation(
+            Supplier<GroupId> owner,
+            Bytes body,
+            @Nullable ReadLevel level,
+            @Nullable SessionKey session,
+            Consumer<Bytes> then)
+            implements RequestClient.Request {
+        @Override
+        public GroupId group() {
+            return owner.get();
+        }
+
+        @Override
+        public void answered(NodeId by, Outcome.Applied how) {
+            then.accept(how.result());
+        }
+
+        @Override
+        public void refused() {
+            throw new AssertionError("an operation was given up: " + this);
+        }
+
+        @Override
+        public void inDoubt() {
+            refused();
+        }
+    }
+
+    private final class SimulatedClient implements Client {
+        private final int number;
+
+        SimulatedClient(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+
+        @Override
+        public Prng random() {
+            return random;
+        }
+
+        @Override
+        public <C, Q extends @Nullable Object, A extends @Nullable Object> void write(
+                Service<C, Q, A> service, String key, C command, Consumer<Reply<A>> then) {
+            use(new ServiceAudit.Key(service.name(), key));
+            SessionKey session =
+                    new SessionKey(
+                            vshardOf(key).value(),
+                            SESSION_EPOCH,
+                            number,
+                            ++lastSequence,
+                            SimClock.trueMicros(world.nowNanos()) + WRITE_MICROS_MAX);
+            send(service, key, service.commands().encode(command), null, session, then);
+        }
+
+        @Override
+        public <C, Q extends @Nullable Object, A extends @Nullable Object> void read(
+                Service<C, Q, A> service, String key, Q query, Consumer<Reply<A>> then) {
+            Bytes encoded = service.queries().encode(query);
+            send(service, key, encoded, ReadLevel.LINEARIZABLE, null, then);
+        }
+
+        private <A extends @Nullable Object> void send(
+                Service<?, ?, A> service,
+                String key,
+                Bytes payload,
+                @Nullable ReadLevel level,
+                @Nullable SessionKey session,
+                Consumer<Reply<A>> then) {
+            if (open.put(number, vshardOf(key)) != null) {
+                throw new AssertionError("client " + number + " has an operation in progress");
+            }
+            requests.sendUntilAnswered(
+                    new SimulatedOperation(
+                            () -> requests.groupOf(vshardOf(key).value()),
+                            new ServiceRequest(service.name(), key, payload)
+                                    .encode(service.version()),
+                            level,
+                            session,
+                            answer -> {
+                                open.remove(number);
+                                then.accept(reply(service, answer));
+                                think(number);
+                            }));
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package dev.quorate.sim.world;
+
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.ShardedStateMachine.Copy;
+import dev.quorate.api.StateExport;
+import dev.quorate.api.StateScan;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.VShardId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A state machine of an application, which keeps its state in memory. A flush stores a snapshot,
+/// from which the machine continues after a crash.
+public final class ApplicationMachine implements StoredMachine, ShardedStateMachine {
+    private final ServiceAudit audit;
+    private final GroupId group;
+    private ShardedStateMachine live;
+    private byte @Nullable [] saved;
+    private long savedIndex;
+    private long appliedIndex;
+
+    public ApplicationMachine(ServiceAudit audit, GroupId group) {
+        this(audit, group, null, 0);
+    }
+
+    private ApplicationMachine(
+            ServiceAudit audit, GroupId group, byte @Nullable [] saved, long savedIndex) {
+        this.audit = audit;
+        this.group = group;
+        this.saved = saved;
+        this.savedIndex = savedIndex;
+        appliedIndex = savedIndex;
+        live = audit.open(group);
+        if (saved != null) {
+            live.restore(savedIndex, new ByteArrayInputStream(saved)::read);
+        }
+    }
+
+    private byte[] snapshot() {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        try (Checkpoint state = live.checkpoint()) {
+            state.verify();
+            state.writeTo(all::write);
+        } catch (UnloadableState failure) {
+            audit.unloadable(failure);
+            throw failure;
+        }
+        return all.toByteArray();
+    }
+
+    @Override
+    public StoredMachine crashed(Prng random) {
+        return copy();
+    }
+
+    @Override
+    public StoredMachine copy() {
+        return new ApplicationMachine(audit, group, saved, savedIndex);
+    }
+
+    @Override
+    public Copy copy(VShardId vshard) {
+        audit.moves(group, live, vshard);
+        return live.copy(vshard);
+    }
+
+    @Override
+    public boolean hasToLose() {
+        return appliedIndex > savedIndex;
+    }
+
+    @Override
+    public long stateHash() {
+        return hash(Bytes.wrap(snapshot()));
+    }
+
+    /// Hash of the states and kept results in a snapshot (`docs/formats/service.md`). It leaves out
+    /// the changes for watches, of which a replica may keep fewer after a restart.
+    public static long hash(Bytes snapshot) {
+        BytesReader in = new BytesReader(snapshot);
+        long hash = in.u8();
+        for (int left = in.i32(); left > 0; left--) {
+            hash = Hash64.of(hash, Hash64.of(in.bytes()));
+            Bytes state = new BytesReader(in.bytes()).bytes();
+            for (int i = 0; i < state.length(); i++) {
+                hash = isOrderMark(state, i) ? hash : 31 * hash + state.at(i);
+            }
+        }
+        return Hash64.of(hash, Hash64.of(in.rest()));
+    }
+
+    /// `load` may copy a collection into another class; only the resulting order counts.
+    private static boolean isOrderMark(Bytes json, int at) {
+        return at > 0
+                && (json.at(at - 1) == '{' || json.at(at - 1) == '[')
+                && Character.isWhitespace(json.at(at));
+    }
+
+    @Override
+    public long durableApplied() {
+        return savedIndex;
+    }
+
+    @Override
+    public List<Bytes> apply(List<Command> commands) {
+        List<Bytes> results = new ArrayList<>();
+        for (Command command : commands) {
+            results.addAll(live.apply(List.of(command)));
+            audit.applied(group, live, command, results.getLast());
+        }
+        appliedIndex = commands.getLast().index();
+        return results;
+    }
+
+    @Override
+    public Bytes query(Bytes query, QueryContext context) {
+        return live.query(query, context);
+    }
+
+    @Override
+    public long tickAtMicros() {
+        return live.tickAtMicros();
+    }
+
+    @Override
+    public List<Remembered> remembered() {
+        return live.remembered();
+    }
+
+    @Override
+    public @Nullable StateScan scan() {
+        return live.scan();
+    }
+
+    @Override
+    public long digestOf(Bytes command, Bytes result) {
+        return live.digestOf(command, result);
+    }
+
+    @Override
+    public boolean isMovable() {
+        return live.isMovable();
+    }
+
+    @Override
+    public List<VShardId> vshardsOf(Bytes command) {
+        return live.vshardsOf(command);
+    }
+
+    @Override
+    public List<VShardId> vshardsOfQuery(Bytes query) {
+        return live.vshardsOfQuery(query);
+    }
+
+    @Override
+    public Bytes loading(Bytes piece, List<Remembered> results) {
+        return live.loading(piece, results);
+    }
+
+    @Override
+    public Bytes removing(VShardId vshard) {
+        return live.removing(vshard);
+    }
+
+    @Override
+    public @Nullable StateExport openExport() {
+        return live.openExport();
+    }
+
+    @Override
+    public List<String> backupFormats() {
+        return live.backupFormats();
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        return live.checkpoint();
+    }
+
+    @Override
+    public void restore(long index, SnapshotReader in) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        byte[] piece = new byte[512];
+        for (int read = in.read(piece, 0, piece.length);
+                read >= 0;
+                read = in.read(piece, 0, piece.length)) {
+            all.write(piece, 0, read);
+        }
+        byte[] content = all.toByteArray();
+        live.restore(index, new ByteArrayInputStream(content)::read);
+        saved = content;
+        savedIndex = index;
+        appliedIndex = index;
+    }
+
+    @Override
+    public void destroy() {
+        live.destroy();
+        live = audit.open(group);
+        saved = null;
+        savedIndex = 0;
+        appliedIndex = 0;
+    }
+
+    @Override
+    public void flush() {
+        if (hasToLose()) {
+            saved = snapshot();
+            audit.saved(group, live, saved);
+            savedIndex = appliedIndex;
+        }
+    }
+
+    @Override
+    public void close() {
+        live.close();
+    }
+}

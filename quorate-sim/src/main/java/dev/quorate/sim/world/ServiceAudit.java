@@ -1,0 +1,181 @@
+package dev.quorate.sim.world;
+
+import dev.quorate.api.NotYet;
+import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachine.Command;
+import dev.quorate.api.StateScan;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.service.ChangeReport;
+import dev.quorate.service.ChangesQuery;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.ServiceRequest;
+import dev.quorate.service.Services;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.io.ByteArrayInputStream;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the contract of services inside their replicas, so that a failure names its service and
+/// key, and records their changes for [dev.quorate.sim.workload.SimWatcher].
+public final class ServiceAudit {
+    /// A key of a service.
+    public record Key(String service, String key) {
+        public VShardId vshard() {
+            return KeySlot.vshardOf(Bytes.utf8(key).toByteArray());
+        }
+
+        @Override
+        public String toString() {
+            return "key \"%s\" of service %s".formatted(key, service);
+        }
+    }
+
+    private record Place(GroupId group, long index) {}
+
+    private final Services services;
+    private final boolean comparesEveryEntry;
+    private final Map<Place, Map<String, Bytes>> states = new HashMap<>();
+    private final Map<Key, TreeSet<Long>> changes = new HashMap<>();
+    private final Set<String> dropping = new HashSet<>();
+    private String finding = "";
+
+    /// @param comparesEveryEntry slow: for a run that is known to fail
+    public ServiceAudit(Services services, boolean comparesEveryEntry) {
+        this.services = services;
+        this.comparesEveryEntry = comparesEveryEntry;
+    }
+
+    ShardedStateMachine open(GroupId group) {
+        return (ShardedStateMachine) services.open(group);
+    }
+
+    /// The first violation; empty if there was none. It is not thrown, because a lane would catch
+    /// it.
+    public String finding() {
+        return finding;
+    }
+
+    /// The log times of the commands that have changed a key.
+    public NavigableSet<Long> changesOf(Key key) {
+        return changes.computeIfAbsent(key, _ -> new TreeSet<>());
+    }
+
+    /// Whether some group has had more changes of a service than it keeps.
+    public boolean hasDroppedChanges(String service) {
+        return dropping.contains(service);
+    }
+
+    private static boolean hasDropped(StateMachine machine, String service) {
+        // a key without changes gives the shortest reply
+        Bytes query = new ChangesQuery(service, "\0", 0).encode();
+        try {
+            return ChangeReport.decode(
+                            machine.query(
+                                    query, new StateMachine.QueryContext(0, 0, 0, Long.MAX_VALUE)))
+                    instanceof ChangeReport.Compacted;
+        } catch (NotYet _) {
+            return false;
+        }
+    }
+
+    void applied(GroupId group, StateMachine machine, Command command, Bytes result) {
+        services.versions().keySet().stream()
+                .filter(service -> hasDropped(machine, service))
+                .forEach(dropping::add);
+        if (!result.isEmpty() && ServiceAnswer.decode(result) instanceof ServiceAnswer.Value) {
+            ServiceRequest request = ServiceRequest.decode(command.command());
+            changesOf(new Key(request.service(), request.key())).add(command.stampMicros());
+        }
+        if (comparesEveryEntry && finding.isEmpty()) {
+            Map<String, Bytes> own = digests(machine, null);
+            compare(
+                    states.computeIfAbsent(new Place(group, command.index()), _ -> own),
+                    own,
+                    "differs between replicas after entry %d of %s: apply or wake is not deterministic, or a query changes the state"
+                            .formatted(command.index(), group));
+        }
+    }
+
+    /// Checks that a saved state loads back equal.
+    void saved(GroupId group, StateMachine machine, byte[] snapshot) {
+        try (StateMachine loaded = open(group)) {
+            loaded.restore(0, new ByteArrayInputStream(snapshot)::read);
+            compare(
+                    digests(machine, null),
+                    digests(loaded, null),
+                    "differs after save() and load()");
+        }
+    }
+
+    void unloadable(UnloadableState failure) {
+        found(String.valueOf(failure.getMessage()));
+    }
+
+    /// Checks that the keys of a vShard can be added to another state, and removed again.
+    void moves(GroupId group, ShardedStateMachine machine, VShardId vshard) {
+        Map<String, Bytes> before = digests(machine, vshard);
+        try (ShardedStateMachine target = open(group);
+                ShardedStateMachine.Copy copy = machine.copy(vshard)) {
+            Map<String, Bytes> empty = digests(target, vshard);
+            target.apply(
+                    List.of(
+                            new Command(
+                                    1,
+                                    1,
+                                    target.loading(
+                                            copy.next(Integer.MAX_VALUE).content(), List.of()))));
+            if (empty.isEmpty()) {
+                compare(before, digests(target, vshard), "differs after save(key) and add()");
+            }
+            target.apply(List.of(new Command(2, 2, target.removing(vshard))));
+            compare(Map.of(), digests(target, vshard), "is still in keys() after remove(key)");
+        } catch (UnloadableState failure) {
+            unloadable(failure);
+        }
+    }
+
+    private void compare(Map<String, Bytes> expected, Map<String, Bytes> actual, String problem) {
+        Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+                .filter(name -> !Objects.equals(expected.get(name), actual.get(name)))
+                .findFirst()
+                .ifPresent(name -> found(name + " " + problem));
+    }
+
+    private void found(String problem) {
+        finding = finding.isEmpty() ? problem : finding;
+    }
+
+    /// The digests of a machine's keys, or of whole states that are not divided, by description.
+    ///
+    /// @param only null for all vShards
+    private static Map<String, Bytes> digests(StateMachine machine, @Nullable VShardId only) {
+        Map<String, Bytes> digests = new TreeMap<>();
+        try (StateScan scan = Objects.requireNonNull(machine.scan())) {
+            for (StateScan.Row row : scan.next(Integer.MAX_VALUE).rows()) {
+                if (only == null || only.equals(row.vshard())) {
+                    BytesReader in = new BytesReader(row.key());
+                    digests.put(
+                            row.vshard() == null
+                                    ? "the state of service " + row.key().toUtf8()
+                                    : new Key(in.text(), in.text()).toString(),
+                            row.value());
+                }
+            }
+        }
+        return digests;
+    }
+}

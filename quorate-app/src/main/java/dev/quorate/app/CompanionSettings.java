@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Finds settings that have no effect without another one.
-final class CompanionSettings {
+public final class CompanionSettings {
     private static final List<SettingKey> REDIS =
             List.of(SettingKey.REDIS_LISTEN, SettingKey.REDIS_PLAIN, SettingKey.REDIS_REPLICA);
 
@@ -43,7 +43,7 @@ final class CompanionSettings {
     }
 
     /// A warning for each other setting without effect.
-    static List<String> warnings(QuorateConfig config) {
+    public static List<String> warnings(QuorateConfig config) {
         List<String> warnings = new ArrayList<>();
         for (SettingKey setting : SettingKey.values()) {
             List<SettingKey> needed = needsOneOf(setting);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// Explains failures of commands that are caused by input or files.
-final class ErrorMessages {
+public final class ErrorMessages {
     private ErrorMessages() {}
 
     /// The explanation; null for a failure that is a bug of the program.
@@ -35,7 +35,7 @@ final class ErrorMessages {
     /// Checks that a directory contains a node.
     ///
     /// @throws IOException if this user may not read it
-    static void requireNode(Path directory) throws IOException {
+    public static void requireNode(Path directory) throws IOException {
         try {
             var _ = directory.resolve(QuorateConfig.FILE).toRealPath();
         } catch (NoSuchFileException e) {

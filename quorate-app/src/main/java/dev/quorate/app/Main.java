@@ -1,5 +1,33 @@
 package dev.quorate.app;
 
+import dev.quorate.app.cli.BackupCommand;
+import dev.quorate.app.cli.CertCommand;
+import dev.quorate.app.cli.CheckCommand;
+import dev.quorate.app.cli.CompletionCommand;
+import dev.quorate.app.cli.ConfigCommand;
+import dev.quorate.app.cli.DebugCommand;
+import dev.quorate.app.cli.DevCommand;
+import dev.quorate.app.cli.DrainCommand;
+import dev.quorate.app.cli.GroupsCommand;
+import dev.quorate.app.cli.HealthCommand;
+import dev.quorate.app.cli.InitCommand;
+import dev.quorate.app.cli.JoinCommand;
+import dev.quorate.app.cli.JournalCommand;
+import dev.quorate.app.cli.LeaveCommand;
+import dev.quorate.app.cli.NodesCommand;
+import dev.quorate.app.cli.RebalanceCommand;
+import dev.quorate.app.cli.RecoverCommand;
+import dev.quorate.app.cli.RestoreCommand;
+import dev.quorate.app.cli.SlowLogCommand;
+import dev.quorate.app.cli.StartCommand;
+import dev.quorate.app.cli.StatusCommand;
+import dev.quorate.app.cli.TokenCommand;
+import dev.quorate.app.cli.TransferCommand;
+import dev.quorate.app.cli.UpgradeCommand;
+import dev.quorate.app.cli.UserCommand;
+import dev.quorate.app.cli.VShardsCommand;
+import dev.quorate.app.cli.WhatIfCommand;
+import dev.quorate.app.cli.WhyCommand;
 import dev.quorate.node.config.Settings;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +112,7 @@ public final class Main implements Runnable {
     ///
     /// @param arguments if the first one is a command, only that command is registered: registering
     ///   all takes a large part of a node's start time
-    static CommandLine commandLine(String... arguments) {
+    public static CommandLine commandLine(String... arguments) {
         List<Class<?>> asked =
                 COMMANDS.stream()
                         .filter(type -> arguments.length > 0 && isCalled(type, arguments[0]))

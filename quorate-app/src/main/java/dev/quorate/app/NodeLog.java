@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /// Configures a node's log: `node.log` in its directory, of limited size, and standard error.
 /// Changes through the admin interface are in `audit.log`, too.
-final class NodeLog {
+public final class NodeLog {
     private static final String PATTERN = "%d{ISO8601} %-5level [%thread] %logger{24} %msg%n";
     private static final String FILE_MAX = "16MB";
     private static final int OLD_FILES = 3;
@@ -38,7 +38,7 @@ final class NodeLog {
     /// Replaces the process's log configuration.
     ///
     /// @param terminal whether to log to standard error as well
-    static void to(Path directory, boolean terminal) {
+    public static void to(Path directory, boolean terminal) {
         LoggerContext context = context();
         context.reset();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

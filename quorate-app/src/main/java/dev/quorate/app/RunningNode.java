@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// A node with its listeners: state machines, replication, Redis server (once the node is ready)
 /// and admin interface. They start in this order and close in reverse order, after the node has
 /// handed over its leadership. [#close] may be called from any thread, repeatedly.
-final class RunningNode implements AutoCloseable {
+public final class RunningNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -71,7 +71,7 @@ final class RunningNode implements AutoCloseable {
     /// Starts the node in a directory.
     ///
     /// @throws CommandFailure if it cannot start; the message gives the reason
-    static RunningNode start(Path directory) {
+    public static RunningNode start(Path directory) {
         try {
             return new RunningNode(QuorateConfig.load(directory));
         } catch (ConfigRefused | StartRefused | EngineFailure | TlsFilesRefused e) {
@@ -89,7 +89,7 @@ final class RunningNode implements AutoCloseable {
     /// Checks the addresses and guards of the listeners before anything is started.
     ///
     /// @throws CommandFailure or [ConfigRefused] if one cannot be used
-    static void check(QuorateConfig config) {
+    public static void check(QuorateConfig config) {
         CompanionSettings.requireGuards(config);
         AnnouncedAddress.redis(config.doors());
         redisListeners(config.doors());
@@ -100,7 +100,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// Opens the state machines of the node in a directory.
-    static KvStateMachines machines(QuorateConfig config) throws IOException {
+    public static KvStateMachines machines(QuorateConfig config) throws IOException {
         Path data = new NodeDirectory(config.directory()).data();
         Files.createDirectories(data);
         return config.doors().engine().equals("memory")
@@ -212,13 +212,13 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// What the systemd notifier observes.
-    SystemdNotifier.Watch watch() {
+    public SystemdNotifier.Watch watch() {
         return new SystemdNotifier.Watch(
                 quorate::lifecycle, () -> quorate.status().counts().turns());
     }
 
     /// A sentence for the log.
-    String describe() {
+    public String describe() {
         return "Node "
                 + quorate.view().self()
                 + " of cluster "
@@ -229,7 +229,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// Waits until the node has stopped or failed.
-    Lifecycle awaitEnd() throws InterruptedException {
+    public Lifecycle awaitEnd() throws InterruptedException {
         CompletableFuture<Lifecycle> ended = quorate.ended();
         if (redis != null) {
             var _ = redis.failed().thenAccept(why -> ended.complete(new Lifecycle.Failed(why)));

@@ -11,6 +11,8 @@ import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.PlanDocument;
 import dev.quorate.admin.http.UpgradeService;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.app.cli.GroupsCommand;
+import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;

@@ -13,6 +13,7 @@ import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
+import dev.quorate.app.output.RecoveryDocument;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.http.UpgradeService.Support;
 import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
+import dev.quorate.app.cli.UpgradeCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

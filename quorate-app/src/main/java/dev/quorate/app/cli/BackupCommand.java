@@ -1,0 +1,135 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.output.ProgressBar;
+import dev.quorate.app.output.ProgressBar.Progress;
+import dev.quorate.types.VShardId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate backup`: writes the state of the whole cluster at one moment to a directory.
+@Command(
+        name = "backup",
+        description = {
+            "Writes all data, as it is at one moment, to a new directory in DIRECTORY. What the"
+                    + " latest backup there has, too, is not stored again.",
+            "Clients go on; their writes wait for a moment. The node that is asked writes the files"
+                    + " on its own machine.",
+            "With --continuous it then archives all later changes there, so that any moment can be"
+                    + " restored.",
+        })
+public final class BackupCommand implements Callable<Integer> {
+    private static final long PAUSE_NANOS = 200_000_000;
+
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    @Parameters(paramLabel = "DIRECTORY", arity = "0..1", description = "A directory for backups.")
+    private Path target = Path.of("");
+
+    @Option(names = "--cancel", description = "Ends the backup that the node is writing.")
+    private boolean cancels;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--continuous", description = "Also archives all later changes, until --stop.")
+    private boolean isContinuous;
+
+    @Option(names = "--stop", description = "Ends the archive of changes; takes no backup.")
+    private boolean stops;
+
+    @Override
+    public Integer call() {
+        if (cancels) {
+            return cancel(options, "cancel");
+        }
+        requireDirectory(spec);
+        if (stops) {
+            Map<String, String> fields = Map.of("directory", absolute(target));
+            Done done = options.first((client, node) -> client.changeBackups(node, "stop", fields));
+            options.print(done, done.done() + "\n");
+            return 0;
+        }
+        return run(options, isContinuous ? "archive" : "take", target, Map.of());
+    }
+
+    static int cancel(AdminOptions options, String verb) {
+        Done done = options.first((client, node) -> client.changeBackups(node, verb, Map.of()));
+        options.print(done, done.done() + "\n");
+        return 0;
+    }
+
+    /// Only `--cancel` needs no directory.
+    static void requireDirectory(CommandSpec spec) {
+        if (!spec.commandLine().getParseResult().hasMatchedPositional(0)) {
+            throw new ParameterException(
+                    spec.commandLine(), "Missing required parameter: 'DIRECTORY'");
+        }
+    }
+
+    private static String absolute(Path directory) {
+        return directory.toAbsolutePath().normalize().toString();
+    }
+
+    /// Starts a job on the first node that answers, and waits for its end.
+    ///
+    /// @param verb `take`, `archive` or `restore`
+    /// @param more fields of the request beside the directory
+    static int run(AdminOptions options, String verb, Path directory, Map<String, String> more) {
+        String path = absolute(directory);
+        Map<String, String> fields = new TreeMap<>(more);
+        fields.put("directory", path);
+        AdminEndpoint node =
+                options.first((client, endpoint) -> {
+                    client.changeBackups(endpoint, verb, fields);
+                    return endpoint;
+                });
+        try (AdminClient client = new AdminClient()) {
+            BackupProgress progress = client.backups(node);
+            try (ProgressBar bar = new ProgressBar(options.errors())) {
+                while (progress.isRunning()) {
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                    progress = client.backups(node);
+                    if (ProgressBar.isTerminal() && !options.isJson()) {
+                        bar.show(
+                                new Progress(
+                                        progress.vshards(),
+                                        VShardId.COUNT,
+                                        "%,d MiB".formatted(progress.bytes() >> 20)),
+                                System.nanoTime());
+                    }
+                }
+            }
+            if (!progress.directory().equals(path)) {
+                throw new CommandFailure(
+                        "The node has restarted meanwhile, so that the work was not completed."
+                                + " Repeat it.");
+            }
+            if (progress.state().equals("failed")) {
+                throw new CommandFailure(progress.sentence());
+            }
+            options.print(progress, progress.sentence() + "\n");
+            return 0;
+        } catch (IOException lost) {
+            throw new CommandFailure(
+                    "The node that does the work does not answer any more: " + lost.getMessage(),
+                    lost);
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.SecurityDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.output.SecurityTables;
+import dev.quorate.transport.ClusterCa;
+import dev.quorate.transport.NodeIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate cert`: certificates of nodes, and the authority that issues them.
+@Command(
+        name = "cert",
+        description = {
+            "Shows and changes the certificates with which nodes authenticate each other.",
+            "Certificates renew automatically; these commands show them and replace or revoke"
+                    + " them.",
+        },
+        subcommands = {
+            CertCommand.Show.class,
+            CertCommand.Renew.class,
+            CertCommand.RotateCa.class,
+            CertCommand.Revoke.class,
+            CertCommand.Request.class,
+        })
+public final class CertCommand {
+    private CertCommand() {}
+
+    /// `quorate cert show`.
+    @Command(name = "show", description = "Shows the certificate of every node that answers.")
+    static final class Show implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            List<String> errors = new ArrayList<>();
+            List<SecurityDocument> documents =
+                    options.all((client, endpoint) -> client.security(endpoint), errors);
+            options.print(documents, SecurityTables.certificates(documents, errors));
+            return 0;
+        }
+    }
+
+    /// `quorate cert request`.
+    @Command(
+            name = "request",
+            description = {
+                "Creates a node's key on its own machine, and prints the certificate request for"
+                        + " `quorate init --request`. The key stays on the machine.",
+            })
+    static final class Request implements Callable<Integer> {
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        @Spec
+        private CommandSpec spec;
+
+        @Option(
+                names = "--dir",
+                required = true,
+                paramLabel = "DIR",
+                description = "The directory of the new node.")
+        private Path directory = Path.of("");
+
+        @Override
+        public Integer call() {
+            try {
+                spec.commandLine().getOut().print(NodeIdentity.requestOf(directory));
+                spec.commandLine().getOut().flush();
+                return 0;
+            } catch (IOException e) {
+                throw new CommandFailure(
+                        "No certificate request was created: " + e.getMessage() + ".", e);
+            }
+        }
+    }
+
+    /// `quorate cert renew`.
+    @Command(
+            name = "renew",
+            description = {
+                "Renews certificates now: of all nodes of a dev cluster, or of the given node.",
+                "With --ca, renews the certificate files of a stopped node, without the cluster.",
+            })
+    static final class Renew implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Option(
+                names = "--ca",
+                paramLabel = "DIR",
+                description = "An authority's directory, with ca.key and ca.pem.")
+        private @Nullable Path authority;
+
+        @Option(
+                names = "--days",
+                defaultValue = "30",
+                paramLabel = "N",
+                description =
+                        "With --ca: validity of the certificate in days (default:"
+                                + " ${DEFAULT-VALUE}).")
+        private int days;
+
+        @Override
+        public Integer call() {
+            Path ca = authority;
+            if (ca != null) {
+                Done done = offline(ca);
+                options.print(done, done.done() + "\n");
+                return 0;
+            }
+            List<String> errors = new ArrayList<>();
+            List<Done> done =
+                    options.all(
+                            (client, endpoint) -> client.change(endpoint, "/renew", Map.of()),
+                            errors);
+            StringBuilder lines = new StringBuilder();
+            done.forEach(one -> lines.append(one.done()).append('\n'));
+            errors.forEach(one -> lines.append("note: ").append(one).append('\n'));
+            options.print(done, lines.toString());
+            return errors.isEmpty() ? 0 : 1;
+        }
+
+        private Done offline(Path ca) {
+            Path directory = options.directory();
+            if (directory == null || days < 1) {
+                throw new CommandFailure("--ca needs --dir DIR of a node, and --days above 0.");
+            }
+            try {
+                NodeIdentity old = NodeIdentity.loadOfAnyAge(directory);
+                ClusterCa signer = ClusterCa.load(ca, old.name().cluster());
+                NodeIdentity next =
+                        old.with(
+                                List.of(
+                                        signer.issue(
+                                                old.name().node(),
+                                                old.request().key(),
+                                                Duration.ofDays(days))),
+                                old.roots());
+                next.save(directory);
+                return new Done("Renewed: " + next);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new CommandFailure(
+                        "The certificate was not renewed: " + e.getMessage() + ".", e);
+            }
+        }
+    }
+
+    /// `quorate cert rotate-ca`.
+    @Command(
+            name = "rotate-ca",
+            description = {
+                "Replaces the certificate authority: stage the next one, wait until every node uses"
+                        + " it (status), then finalize. abandon returns to the old one.",
+            })
+    static final class RotateCa implements Callable<Integer> {
+        /// The steps of the replacement.
+        enum Step {
+            STAGE,
+            STATUS,
+            FINALIZE,
+            ABANDON
+        }
+
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Parameters(paramLabel = "STEP", description = "stage, status, finalize or abandon.")
+        private Step step = Step.STATUS;
+
+        @Option(
+                names = "--ca",
+                paramLabel = "DIR",
+                description =
+                        "With stage: your own authority's directory on the node's machine, with"
+                                + " ca.key and ca.pem. Without it, a new one is created.")
+        private @Nullable Path authority;
+
+        @Override
+        public Integer call() {
+            switch (step) {
+                case STATUS -> {
+                    SecurityDocument document =
+                            options.first((client, endpoint) -> client.security(endpoint));
+                    options.print(document.trust(), SecurityTables.trust(document.trust()));
+                }
+                case STAGE ->
+                        change(
+                                "/ca/stage",
+                                authority == null
+                                        ? Map.of()
+                                        : Map.of(
+                                                "directory",
+                                                authority.toAbsolutePath().toString()));
+                case FINALIZE -> change("/ca/finalize", Map.of());
+                case ABANDON -> change("/ca/abandon", Map.of());
+            }
+            return 0;
+        }
+
+        private void change(String path, Map<String, Object> fields) {
+            Done done = options.first((client, endpoint) -> client.change(endpoint, path, fields));
+            options.print(done, done.done() + "\n");
+        }
+    }
+
+    /// `quorate cert revoke`.
+    @Command(
+            name = "revoke",
+            description = {
+                "Revokes a node's key for ever: its links are closed at once, and all other nodes"
+                        + " refuse it.",
+                "Its data is not deleted; replace the node afterwards.",
+            })
+    static final class Revoke implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Parameters(paramLabel = "NODE", description = "The node's number.")
+        private long node;
+
+        @Option(
+                names = "--reason",
+                defaultValue = "revoked by an operator",
+                paramLabel = "TEXT",
+                description = "Reason, kept in the cluster's metadata.")
+        private String reason = "";
+
+        @Option(
+                names = "--force",
+                description =
+                        "Revoke even if groups lose their majority, for example because the key was"
+                                + " stolen.")
+        private boolean force;
+
+        @Override
+        public Integer call() {
+            Map<String, Object> fields = Map.of("node", node, "reason", reason, "force", force);
+            Done done =
+                    options.first((client, endpoint) -> {
+                        if (client.security(endpoint).nodeId() == node) {
+                            throw new IOException("node " + node + " cannot revoke itself");
+                        }
+                        return client.change(endpoint, "/revoke", fields);
+                    });
+            options.print(done, done.done() + "\n");
+            return 0;
+        }
+    }
+}

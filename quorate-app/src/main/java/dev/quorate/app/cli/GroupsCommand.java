@@ -1,0 +1,374 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.GroupsDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.output.ProgressBar.Progress;
+import dev.quorate.app.output.SecurityTables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate groups`: lists the groups of data, and moves vShards between them.
+@Command(
+        name = "groups",
+        description = "Lists the groups of data; splits and merges them, and moves vShards.",
+        subcommands = {
+            GroupsCommand.ListGroups.class,
+            GroupsCommand.Split.class,
+            GroupsCommand.Merge.class,
+            GroupsCommand.Move.class,
+            GroupsCommand.Abort.class,
+            ConstrainCommand.class,
+        })
+public final class GroupsCommand implements Callable<Integer> {
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    @Override
+    public Integer call() {
+        return list(options);
+    }
+
+    private static int list(AdminOptions options) {
+        // only one node knows the load
+        List<GroupsDocument> documents =
+                options.all((client, endpoint) -> client.groups(endpoint), new ArrayList<>());
+        GroupsDocument document =
+                documents.stream()
+                        .filter(GroupsDocument::hasLoad)
+                        .findFirst()
+                        .orElse(documents.getFirst());
+        options.print(document, table(document));
+        return 0;
+    }
+
+    /// One line per group.
+    public static String table(GroupsDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(
+                List.of(
+                        "GROUP",
+                        "VSHARDS",
+                        "ARRIVING",
+                        "LEAVING",
+                        "LEADER",
+                        "REPLICAS",
+                        "WRITES/S",
+                        "READS/S",
+                        "KIB/S",
+                        "CPU",
+                        "P95",
+                        "STORED"));
+        for (GroupsDocument.Group group : document.groups()) {
+            Long leader = group.leader();
+            GroupsDocument.Load load = group.load();
+            List<String> row = new ArrayList<>();
+            row.addAll(
+                    List.of(
+                            Long.toString(group.id()),
+                            Integer.toString(group.vshards()),
+                            count(document, move -> move.to() == group.id()),
+                            count(document, move -> move.from() == group.id()),
+                            leader == null ? "-" : leader.toString(),
+                            String.join(
+                                    ",", group.replicas().stream().map(String::valueOf).toList())));
+            row.addAll(load == null ? List.of("-", "-", "-", "-", "-", "-") : columns(load));
+            rows.add(row);
+        }
+        StringBuilder table = new StringBuilder(SecurityTables.table(rows));
+        for (GroupsDocument.Group group : document.groups()) {
+            if (group.load() != null && group.load().hotVShard() != null) {
+                table.append(
+                        "vShard %d has most of the load of group %d: a split would not help.%n"
+                                .formatted(group.load().hotVShard(), group.id()));
+            }
+            List<Long> misplaced = group.misplaced();
+            if (misplaced != null && !misplaced.isEmpty()) {
+                table.append(
+                        "note: group %d has replicas on nodes %s, which do not satisfy its constraints (%s)%n"
+                                .formatted(group.id(), misplaced, group.constraints()));
+            }
+            if (group.mergingInto() != null) {
+                table.append(
+                        "Group %d is removed when its vShards have moved to group %d.%n"
+                                .formatted(group.id(), group.mergingInto()));
+            }
+        }
+        Map<String, List<Long>> constrained = new TreeMap<>();
+        for (GroupsDocument.Group group : document.groups()) {
+            if (group.constraints() != null) {
+                constrained
+                        .computeIfAbsent(group.constraints(), _ -> new ArrayList<>())
+                        .add(group.id());
+            }
+        }
+        constrained.forEach((conditions, groups) ->
+                table.append("Constraints of groups %s: %s%n".formatted(groups, conditions)));
+        return table.toString();
+    }
+
+    private static List<String> columns(GroupsDocument.Load load) {
+        Long stored = load.storedBytes();
+        return List.of(
+                Long.toString(load.writes()),
+                Long.toString(load.reads()),
+                Long.toString(load.bytes() >> 10),
+                "%.1f%%".formatted(load.processorMicros() / 10_000.0),
+                load.p95Micros() == 0 ? "-" : "%.1f ms".formatted(load.p95Micros() / 1_000.0),
+                stored == null ? "-" : "%d MiB".formatted(Math.ceilDiv(stored, 1L << 20)));
+    }
+
+    private interface Choice {
+        boolean has(GroupsDocument.Move move);
+    }
+
+    private static String count(GroupsDocument document, Choice choice) {
+        return Long.toString(document.moves().stream().filter(choice::has).count());
+    }
+
+    /// The parts of a change that are not completed yet.
+    private interface Remaining {
+        int in(GroupsDocument document);
+    }
+
+    /// Requests a change.
+    ///
+    /// @param remaining what `--wait` waits for
+    /// @return whether it was waited for
+    private static boolean change(
+            AdminOptions options,
+            WaitOptions wait,
+            long group,
+            String verb,
+            Map<String, Object> fields,
+            Remaining remaining) {
+        Done done =
+                options.first(
+                        (client, endpoint) -> client.changeGroup(endpoint, group, verb, fields));
+        if (!wait.waits()) {
+            options.print(done, done.done() + "\n");
+            return false;
+        }
+        AtomicInteger most = new AtomicInteger();
+        options.await(
+                wait.timeout(),
+                () -> {
+                    int left = remaining.in(groups(options));
+                    int all = most.accumulateAndGet(left, Math::max);
+                    return new Progress(
+                            all - left,
+                            all,
+                            "%d of %d vShards have moved".formatted(all - left, all));
+                },
+                "The vShards have not moved yet, but continue to. See `quorate groups`.");
+        return true;
+    }
+
+    private static GroupsDocument groups(AdminOptions options) {
+        return options.first((client, endpoint) -> client.groups(endpoint));
+    }
+
+    private static int done(AdminOptions options, String sentence) {
+        options.print(new Done(sentence), sentence + "\n");
+        return 0;
+    }
+
+    /// `quorate groups list`.
+    @Command(name = "list", description = "Lists the groups of data.")
+    static final class ListGroups implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            return list(options);
+        }
+    }
+
+    /// `quorate groups split`.
+    @Command(
+            name = "split",
+            description = {
+                "Creates a group and moves half of another group's vShards there, while clients use"
+                        + " them.",
+                "`quorate groups` shows the progress.",
+            })
+    static final class Split implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+        @Mixin private WaitOptions wait = new WaitOptions();
+
+        @Parameters(paramLabel = "GROUP", description = "The group's number.")
+        private long group;
+
+        private long created;
+
+        @Override
+        public Integer call() {
+            if (change(options, wait, group, "split", Map.of(), this::remaining)) {
+                return done(
+                        options,
+                        "Group %d has half of the vShards of group %d.".formatted(created, group));
+            }
+            return 0;
+        }
+
+        /// The latest group that gets vShards of this one is the new one: numbers only grow.
+        private int remaining(GroupsDocument document) {
+            for (GroupsDocument.Move move : document.moves()) {
+                if (move.from() == group) {
+                    created = Math.max(created, move.to());
+                }
+            }
+            return (int)
+                    document.moves().stream()
+                            .filter(move -> move.from() == group && move.to() == created)
+                            .count();
+        }
+    }
+
+    /// `quorate groups abort`.
+    @Command(
+            name = "abort",
+            description = {
+                "Aborts the move of a group's replica to another node, and undoes it.",
+                "The cluster plans the move again if its cause remains: see `quorate why`.",
+            })
+    static final class Abort implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Parameters(paramLabel = "GROUP", description = "The group's number.")
+        private long group;
+
+        @Override
+        public Integer call() {
+            return done(
+                    options,
+                    options.first((client, endpoint) ->
+                                    client.changeGroup(endpoint, group, "abort", Map.of()))
+                            .done());
+        }
+    }
+
+    /// `quorate groups merge`.
+    @Command(
+            name = "merge",
+            description = {
+                "Moves all vShards of a group to another one, while clients use them, and removes"
+                        + " the empty group.",
+                "`quorate groups move 0-1023 --to INTO --cancel` abandons it.",
+            })
+    static final class Merge implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+        @Mixin private WaitOptions wait = new WaitOptions();
+
+        @Parameters(index = "0", paramLabel = "FROM", description = "The group to remove.")
+        private long group;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "INTO",
+                description = "The group that gets its vShards.")
+        private long into;
+
+        @Override
+        public Integer call() {
+            if (!change(options, wait, group, "merge", Map.of("into", into), this::remaining)) {
+                return 0;
+            }
+            return done(
+                    options,
+                    "The vShards of group %d are in group %d; group %d is removed."
+                            .formatted(group, into, group));
+        }
+
+        /// The vShards that the group still has; 1 until it is removed.
+        private int remaining(GroupsDocument document) {
+            for (GroupsDocument.Group one : document.groups()) {
+                if (one.id() == group) {
+                    if (one.mergingInto() == null) {
+                        throw new CommandFailure(
+                                "The merge was abandoned, because a move was cancelled.");
+                    }
+                    return Math.max(1, one.vshards());
+                }
+            }
+            return 0;
+        }
+    }
+
+    /// `quorate groups move`.
+    @Command(name = "move", description = "Moves vShards to another group, while clients use them.")
+    static final class Move implements Callable<Integer> {
+        private static final Pattern RANGE = Pattern.compile("(\\d{1,4})(?:-(\\d{1,4}))?");
+
+        @Mixin private AdminOptions options = new AdminOptions();
+        @Mixin private WaitOptions wait = new WaitOptions();
+
+        @Parameters(paramLabel = "VSHARDS", description = "A vShard, or a range such as 5-20.")
+        private String vshards = "";
+
+        @Option(
+                names = "--to",
+                paramLabel = "GROUP",
+                required = true,
+                description = "The group that gets them.")
+        private long target;
+
+        @Option(
+                names = "--cancel",
+                description = "Cancel such moves, unless the vShard has already been handed over.")
+        private boolean cancel;
+
+        @Override
+        public Integer call() {
+            Matcher range = RANGE.matcher(vshards);
+            if (!range.matches()) {
+                throw new CommandFailure(
+                        "\"" + vshards + "\" is not a vShard or a range such as 5-20.");
+            }
+            int first = Integer.parseInt(range.group(1));
+            int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
+            Map<String, Object> fields = Map.of("first", first, "last", last);
+            String verb = cancel ? "cancel" : "take";
+            boolean waited =
+                    change(
+                            options,
+                            wait,
+                            target,
+                            verb,
+                            fields,
+                            document -> remaining(document, first, last));
+            return waited ? result(first, last) : 0;
+        }
+
+        private int remaining(GroupsDocument document, int first, int last) {
+            return (int)
+                    document.moves().stream()
+                            .filter(move -> move.to() == target)
+                            .filter(move -> first <= move.vshard() && move.vshard() <= last)
+                            .count();
+        }
+
+        private int result(int first, int last) {
+            List<Long> owners =
+                    options.first((client, endpoint) -> client.vshards(endpoint)).groups();
+            long arrived =
+                    owners.subList(first, last + 1).stream().filter(one -> one == target).count();
+            String sentence =
+                    "%d of %d vShards are in group %d."
+                            .formatted(arrived, last - first + 1, target);
+            if (!cancel && arrived <= last - first) {
+                throw new CommandFailure(sentence + " The other moves were cancelled.");
+            }
+            return done(options, sentence);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.PlanDocument;
+import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.output.SecurityTables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `quorate rebalance`: moves vShards from groups with much load to groups with little, splits busy
+/// groups and merges idle ones.
+@Command(
+        name = "rebalance",
+        description = {
+            "Moves vShards between groups by load, splits groups that are too busy, and merges"
+                    + " those that are no longer needed."
+        },
+        subcommands = {
+            RebalanceCommand.Plan.class,
+            RebalanceCommand.Apply.class,
+            RebalanceCommand.Automatic.class,
+            RebalanceCommand.Manual.class,
+        })
+public final class RebalanceCommand implements Callable<Integer> {
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    @Override
+    public Integer call() {
+        return show(options);
+    }
+
+    private static int show(AdminOptions options) {
+        PlanDocument plan = plan(options);
+        options.print(plan, table(plan));
+        return 0;
+    }
+
+    /// The plan of the node that knows the load.
+    private static PlanDocument plan(AdminOptions options) {
+        List<PlanDocument> plans =
+                options.all(
+                        (client, endpoint) ->
+                                client.placement(endpoint, "/plan", PlanDocument.class),
+                        new ArrayList<>());
+        for (PlanDocument plan : plans) {
+            if (plan.known()) {
+                return plan;
+            }
+        }
+        Long leader = plans.getFirst().leader();
+        throw new CommandFailure(
+                leader == null
+                        ? "Group 0 has no leader, so no node knows the load. Try again later."
+                        : ("Only the leader of group 0 knows the load, a few seconds after its"
+                                        + " election: ask node %d, with --admin or --dir.")
+                                .formatted(leader));
+    }
+
+    public static String table(PlanDocument plan) {
+        if (plan.shifts().isEmpty()) {
+            return "No vShard should move: the load is small, or even enough.\n";
+        }
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("FROM", "TO", "VSHARDS", "CAUSE"));
+        for (PlanDocument.Shift shift : plan.shifts()) {
+            rows.add(
+                    List.of(
+                            "g" + shift.from(),
+                            target(shift),
+                            Integer.toString(shift.vshards().size()),
+                            shift.cause()));
+        }
+        return SecurityTables.table(rows);
+    }
+
+    private static String target(PlanDocument.Shift shift) {
+        if (shift.to() == null) {
+            return "new";
+        }
+        return "g" + shift.to() + (shift.merge() ? " (merge)" : "");
+    }
+
+    private static int change(AdminOptions options, String path, Object body) {
+        Done done =
+                options.first((client, endpoint) -> client.changePlacement(endpoint, path, body));
+        options.print(done, done.done() + "\n");
+        return 0;
+    }
+
+    /// `quorate rebalance plan`.
+    @Command(name = "plan", description = "Shows what should move and why; changes nothing.")
+    static final class Plan implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            return show(options);
+        }
+    }
+
+    /// `quorate rebalance apply`.
+    @Command(
+            name = "apply",
+            description = {
+                "Starts the moves that `plan` shows. At most 64 vShards move at a time: repeat it"
+                        + " until nothing is left.",
+                "`quorate groups` shows the progress.",
+            })
+    static final class Apply implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            return change(options, "/plan", plan(options));
+        }
+    }
+
+    /// `quorate rebalance auto`.
+    @Command(name = "auto", description = "Lets the cluster carry out such plans by itself.")
+    static final class Automatic implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            return change(options, "/automatic", Map.of("automatic", true));
+        }
+    }
+
+    /// `quorate rebalance manual`.
+    @Command(name = "manual", description = "Moves vShards only on request (the default).")
+    static final class Manual implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Override
+        public Integer call() {
+            return change(options, "/automatic", Map.of("automatic", false));
+        }
+    }
+}

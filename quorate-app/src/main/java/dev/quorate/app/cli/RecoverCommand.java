@@ -1,0 +1,201 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.ReportJson;
+import dev.quorate.api.StateMachine;
+import dev.quorate.app.ErrorMessages;
+import dev.quorate.app.RunningNode;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.DirectoryLock;
+import dev.quorate.app.output.RecoveryDocument;
+import dev.quorate.kv.KvStateMachines;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.recovery.ClusterRecovery;
+import dev.quorate.node.recovery.StoppedMachines;
+import dev.quorate.storage.Disk.StorageFailure;
+import dev.quorate.types.GroupId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `quorate recover`: continues a cluster without nodes that are lost for ever.
+@Command(
+        name = "recover",
+        description = {
+            "Brings groups back whose majority is lost for ever.",
+            "Stop all surviving nodes and name the directory of each. Without --apply this only"
+                    + " shows, per group and vShard, what is there and what may be missing.",
+        })
+public final class RecoverCommand implements Callable<Integer> {
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "Directory of a surviving node; repeat it for each.")
+    private List<Path> directories = new ArrayList<>();
+
+    @Option(
+            names = "--apply",
+            description = "Recover. Needs --lost. A copy is made in each directory first.")
+    private boolean apply;
+
+    @Option(
+            names = "--lost",
+            split = ",",
+            paramLabel = "NODE",
+            description = "The nodes that will never return, as shown without --apply.")
+    private List<Long> lost = new ArrayList<>();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "table (default) or json.")
+    private JournalCommand.Format format = JournalCommand.Format.TABLE;
+
+    @Mixin private MachinesOptions machines = new MachinesOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        Deque<DirectoryLock> locks = new ArrayDeque<>();
+        StoppedMachines named = machines.load();
+        StoppedMachines stores = named == null ? new Stores() : named;
+        try {
+            List<Path> roots = new ArrayList<>();
+            for (Path directory : directories) {
+                Path root = directory.toAbsolutePath().normalize();
+                ErrorMessages.requireNode(root);
+                requireOwner(root);
+                String refusal = "The node in " + root + " is running: stop it first.";
+                locks.push(DirectoryLock.take(root, "node.lock", refusal));
+                roots.add(root);
+            }
+            run(
+                    named == null
+                            ? ClusterRecovery.readAny(roots, stores)
+                            : ClusterRecovery.read(roots, named));
+            return 0;
+        } catch (StorageFailure failure) {
+            throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
+        } finally {
+            stores.release();
+            while (!locks.isEmpty()) {
+                locks.pop().close();
+            }
+        }
+    }
+
+    /// Opening a store creates files, which the node could not use if they were root's.
+    private static void requireOwner(Path root) throws IOException {
+        String owner = Files.getOwner(root).getName();
+        if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+            throw new CommandFailure(
+                    "%s belongs to %s: run this as that user, for example with sudo -u %s."
+                            .formatted(root, owner, owner));
+        }
+    }
+
+    private void run(ClusterRecovery recovery) throws IOException {
+        RecoveryDocument document = RecoveryDocument.of(recovery);
+        PrintWriter out = spec.commandLine().getOut();
+        boolean isJson = format == JournalCommand.Format.JSON;
+        out.print(isJson ? ReportJson.write(document) + "\n" : document.table());
+        if (apply) {
+            if (!recovery.isBegun()) {
+                requireDecided(document);
+            }
+            List<Path> copies = recovery.apply(System.currentTimeMillis());
+            print(isJson, "Recovered: start the nodes, then join new ones.");
+            copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
+        } else if (recovery.isBegun()) {
+            print(isJson, "A recovery was interrupted: complete it with --apply.");
+        } else if (document.needed()) {
+            print(
+                    isJson,
+                    "Nothing was changed. To recover, and to refuse the lost nodes for ever:");
+            List<Long> gone = document.lost();
+            print(isJson, "add --apply" + (gone.isEmpty() ? "" : " --lost " + numbers(gone)));
+        } else {
+            print(isJson, "Every group can elect a leader: start the nodes.");
+        }
+        out.flush();
+    }
+
+    private void requireDecided(RecoveryDocument document) {
+        if (!document.needed()) {
+            throw new CommandFailure(
+                    "Nothing is to be recovered: every group can elect a leader. Start the nodes.");
+        }
+        if (!document.lost().equals(lost.stream().sorted().toList())) {
+            throw new CommandFailure(
+                    "The recovery removes these nodes for ever: "
+                            + numbers(document.lost())
+                            + ". Name exactly them with --lost, or add the directories of those"
+                            + " that survived with --dir.");
+        }
+    }
+
+    private void print(boolean isJson, String line) {
+        PrintWriter to = isJson ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        to.println(line);
+        to.flush();
+    }
+
+    private static String numbers(List<Long> nodes) {
+        return String.join(",", nodes.stream().map(String::valueOf).toList());
+    }
+
+    /// The key-value stores of the nodes.
+    private static final class Stores implements StoppedMachines {
+        private final Map<QuorateConfig, KvStateMachines> open = new HashMap<>();
+
+        private static KvStateMachines open(QuorateConfig config) {
+            try {
+                return RunningNode.machines(config);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+
+        @Override
+        public StateMachine scratch(QuorateConfig config, GroupId group) {
+            return open.computeIfAbsent(config, Stores::open).scratch(group);
+        }
+
+        @Override
+        public StateMachine blank(GroupId group) {
+            try (KvStateMachines empty = KvStateMachines.memory()) {
+                return empty.scratch(group);
+            }
+        }
+
+        @Override
+        public void release() {
+            open.values().forEach(KvStateMachines::close);
+            open.clear();
+        }
+
+        @Override
+        public void discard(QuorateConfig config, GroupId group) {
+            try (KvStateMachines machines = open(config)) {
+                machines.discard(group);
+            }
+        }
+    }
+}

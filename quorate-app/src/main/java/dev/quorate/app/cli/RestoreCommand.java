@@ -1,0 +1,105 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.backup.BackupReport;
+import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.app.cluster.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate restore`: loads a backup into a cluster without data.
+@Command(
+        name = "restore",
+        description = {
+            "Loads a backup into a cluster without data, which may have another number of nodes and"
+                    + " groups.",
+            "All checksums are verified first. The cluster must be new, or emptied.",
+        })
+public final class RestoreCommand implements Callable<Integer> {
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    @Parameters(
+            paramLabel = "DIRECTORY",
+            arity = "0..1",
+            description =
+                    "A backup, or a directory for backups of which the latest one is taken; on the"
+                            + " machine of the node that is asked.")
+    private Path source = Path.of("");
+
+    @Option(
+            names = "--cancel",
+            description =
+                    "Ends an incomplete restore. vShards that were not loaded yet are empty"
+                            + " afterwards.")
+    private boolean cancels;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--verify",
+            description =
+                    "Verifies the backup, or all in the directory, on this machine, and restores"
+                            + " nothing.")
+    private boolean onlyVerifies;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = PointConverter.class,
+            description =
+                    "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z."
+                        + " Without a zone: in that of this machine. `latest` takes all archived"
+                        + " changes.")
+    private RestorePoint point = new RestorePoint.LastBackup();
+
+    /// Reads a time, or `latest`.
+    static final class PointConverter implements ITypeConverter<RestorePoint> {
+        @Override
+        public RestorePoint convert(String text) {
+            return text.strip().equalsIgnoreCase(RestorePoint.LATEST)
+                    ? new RestorePoint.Latest()
+                    : new RestorePoint.At(new TimeConverter().convert(text));
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (cancels) {
+            return BackupCommand.cancel(options, "cancel-restore");
+        }
+        BackupCommand.requireDirectory(spec);
+        if (onlyVerifies) {
+            verify();
+            return 0;
+        }
+        Map<String, String> fields =
+                switch (point) {
+                    case RestorePoint.LastBackup _ -> Map.of();
+                    case RestorePoint.Latest _ -> Map.of("at", RestorePoint.LATEST);
+                    case RestorePoint.At(Instant moment) -> Map.of("at", moment.toString());
+                };
+        return BackupCommand.run(options, "restore", source, fields);
+    }
+
+    private void verify() throws IOException {
+        BackupReport report = BackupReport.of(source, point);
+        options.print(
+                report.intact(),
+                report.lines().stream().map(line -> line + "\n").collect(Collectors.joining()));
+        if (!report.problems().isEmpty()) {
+            throw new CommandFailure(String.join("\n", report.problems()));
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.http.SlowLogDocument.SlowCommand;
+import dev.quorate.app.output.SecurityTables;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `quorate slowlog`: the commands of Redis clients that took long.
+@Command(
+        name = "slowlog",
+        description = {
+            "Shows the latest slow commands of Redis clients, and where their time went.",
+            "WAITED is the time before a write was in the log of its group's leader, LOG the time"
+                    + " until a majority had it on disk, and APPLY the time until it was executed.",
+            "The settings redis.slowlog-threshold and redis.slowlog-length decide what is kept."
+                    + " The answer has keys and values, so it needs the role operator.",
+        })
+public final class SlowLogCommand implements Callable<Integer> {
+    private static final int COMMAND_LENGTH = 60;
+
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    /// A row of the table, with the node that executed the command.
+    private record Row(long node, SlowCommand command) {}
+
+    @Override
+    public Integer call() {
+        List<String> errors = new ArrayList<>();
+        List<SlowLogDocument> answers =
+                options.all((client, endpoint) -> client.slowLog(endpoint), errors);
+        options.print(answers, table(answers, errors));
+        return 0;
+    }
+
+    /// @param errors of nodes that did not answer
+    static String table(List<SlowLogDocument> answers, List<String> errors) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(
+                List.of(
+                        "TIME", "TOOK", "WAITED", "LOG", "APPLY", "GROUP", "NODE", "CLIENT",
+                        "COMMAND"));
+        answers.stream()
+                .flatMap(answer ->
+                        answer.commands().stream().map(one -> new Row(answer.node(), one)))
+                .sorted(Comparator.comparing((Row row) -> row.command().time()).reversed())
+                .forEach(row -> rows.add(cells(row)));
+        StringBuilder text =
+                new StringBuilder(
+                        rows.size() == 1
+                                ? "There are no slow commands.\n"
+                                : SecurityTables.table(rows));
+        errors.forEach(error -> text.append("note: ").append(error).append('\n'));
+        return text.toString();
+    }
+
+    private static List<String> cells(Row row) {
+        SlowCommand one = row.command();
+        return List.of(
+                one.time(),
+                millis(one.durationMicros()),
+                millis(one.waitMicros()),
+                millis(one.logMicros()),
+                millis(one.applyMicros()),
+                one.group() == null ? "-" : "g" + one.group(),
+                "n" + row.node(),
+                one.clientName().isEmpty()
+                        ? one.client()
+                        : one.client() + " (" + one.clientName() + ")",
+                printable(String.join(" ", one.arguments())));
+    }
+
+    private static String millis(@Nullable Long micros) {
+        return micros == null ? "-" : "%.1f ms".formatted(micros / 1_000.0);
+    }
+
+    /// Arguments may have any bytes, also those that control a terminal.
+    private static String printable(String text) {
+        String line = text.replaceAll("\\p{Cntrl}", "?");
+        return line.length() <= COMMAND_LENGTH ? line : line.substring(0, COMMAND_LENGTH) + "…";
+    }
+}

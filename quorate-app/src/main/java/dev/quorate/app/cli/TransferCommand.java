@@ -1,0 +1,90 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.admin.http.ActionResult;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.app.Main;
+import dev.quorate.app.cluster.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate transfer`: transfers the leadership of a group to another node.
+@Command(
+        name = "transfer",
+        description = {
+            "Transfers the leadership of a group to another node. Requests in progress are"
+                    + " forwarded.",
+            "The group may return to its preferred leader later.",
+            "Exit code 0 once the other node leads, 1 if the transfer was refused or its result is"
+                    + " unknown.",
+        })
+public final class TransferCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+    @Mixin private AdminOptions options = new AdminOptions();
+
+    @Parameters(paramLabel = "GROUP", description = "The group's number.")
+    private long group;
+
+    @Option(
+            names = "--to",
+            paramLabel = "NODE",
+            description = "The new leader (default: the most suitable follower).")
+    private @Nullable Long target;
+
+    @Override
+    public Integer call() throws IOException {
+        ActionResult reply;
+        try (AdminClient client = new AdminClient(TIMEOUT)) {
+            reply = client.transfer(leader(client), group, target);
+        }
+        String result = reply.outcome().name().toLowerCase(Locale.ROOT);
+        options.print(reply, result + ": " + reply.sentence() + System.lineSeparator());
+        return reply.outcome() == ActionResult.Result.DONE ? 0 : Main.FAILED;
+    }
+
+    /// The admin interface of the group's leader: only the leader can transfer its leadership.
+    private AdminEndpoint leader(AdminClient client) {
+        NodeReport seen = options.report(client, new ArrayList<>());
+        NodeReport.Group wanted =
+                seen.groups().stream().filter(one -> one.id() == group).findFirst().orElse(null);
+        if (wanted == null) {
+            throw new CommandFailure("There is no group " + group + " in this cluster.");
+        }
+        Long leader = wanted.leader();
+        if (leader == null) {
+            throw new CommandFailure(
+                    "Group "
+                            + group
+                            + " has no known leader, so its leadership cannot be transferred.");
+        }
+        List<String> errors = new ArrayList<>();
+        for (AdminEndpoint endpoint : options.cluster()) {
+            try {
+                if (client.status(endpoint).nodeId() == leader) {
+                    return endpoint;
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                errors.add(String.valueOf(e.getMessage()));
+            }
+        }
+        throw new CommandFailure(
+                "Node "
+                        + leader
+                        + " leads group "
+                        + group
+                        + ", but none of the known admin addresses belongs to it: give it with"
+                        + " --admin."
+                        + (errors.isEmpty() ? "" : " " + String.join("; ", errors)));
+    }
+}

@@ -1,0 +1,5 @@
+/// What the subcommands print.
+@NullMarked
+package dev.quorate.app.output;
+
+import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,7 @@
 
   <modules>
     <module>quorate-bom</module>
+    <module>checks</module>
     <module>quorate-fuzz</module>
     <module>quorate-core</module>
     <module>quorate-storage</module>
@@ -64,6 +65,22 @@
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
+    <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
+    <tests.tags>!full</tests.tags>
+    <crash.rounds>1</crash.rounds>
+    <service.seeds>3</service.seeds>
+    <sim.seconds>0</sim.seconds>
+    <sim.seedsMin>20</sim.seedsMin>
+    <!-- two classes at a time, in modules whose tests wait more than they compute -->
+    <tests.parallel>false</tests.parallel>
+    <tests.junit>
+      junit.jupiter.execution.parallel.enabled=${tests.parallel}
+      junit.jupiter.execution.parallel.mode.default=same_thread
+      junit.jupiter.execution.parallel.mode.classes.default=concurrent
+      junit.jupiter.execution.parallel.config.strategy=fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism=2
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
+    </tests.junit>
   </properties>
 
   <dependencyManagement>
@@ -186,6 +203,13 @@
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <argLine>${surefire.args} ${jvm.native}</argLine>
+            <systemPropertyVariables>
+              <service.seeds>${service.seeds}</service.seeds>
+              <sim.seconds>${sim.seconds}</sim.seconds>
+              <sim.seedsMin>${sim.seedsMin}</sim.seedsMin>
+            </systemPropertyVariables>
+            <groups>${tests.tags}</groups>
+            <properties><configurationParameters>${tests.junit}</configurationParameters></properties>
             <environmentVariables>
               <!-- Java takes the encoding of file names from here; a plain shell may not set it. -->
               <LC_ALL>C.UTF-8</LC_ALL>
@@ -200,6 +224,8 @@
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <argLine>${surefire.args} ${jvm.native}</argLine>
+            <groups>${tests.tags}</groups>
+            <properties><configurationParameters>${tests.junit}</configurationParameters></properties>
             <environmentVariables>
               <!-- Java takes the encoding of file names from here; a plain shell may not set it. -->
               <LC_ALL>C.UTF-8</LC_ALL>
@@ -263,6 +289,28 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- the second tier of tests: docs/TESTING.md -->
+      <id>full</id>
+      <properties>
+        <tests.tags>full | sized</tests.tags>
+        <crash.rounds>5</crash.rounds>
+        <service.seeds>20</service.seeds>
+        <sim.seconds>90</sim.seconds>
+        <sim.seedsMin>300</sim.seedsMin>
+      </properties>
+    </profile>
+    <profile>
+      <!-- a test that is named runs, whatever its tier -->
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><tests.tags>any() | none()</tests.tags></properties>
+    </profile>
+    <profile>
+      <id>named-it</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><tests.tags>any() | none()</tests.tags></properties>
+    </profile>
     <profile>
       <!-- the full checks; `-Dfast` leaves them out for the inner loop -->
       <id>checked</id>

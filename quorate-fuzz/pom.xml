@@ -13,6 +13,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- it has no tests of its own, and tags need a test engine -->
+    <tests.tags/>
   </properties>
 
   <dependencies>

@@ -8,6 +8,10 @@
   </parent>
   <artifactId>quorate-transport</artifactId>
 
+  <properties>
+    <tests.parallel>true</tests.parallel>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

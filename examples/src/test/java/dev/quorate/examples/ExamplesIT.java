@@ -8,10 +8,12 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The examples on three processes: each node is killed once, then all of them.
+@Tag("full")
 class ExamplesIT {
     @TempDir Path directory;
 

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backup, restore and recovery of an application, with its processes and those of `quorate`.
+@Tag("full")
 class LedgerDisasterIT {
     private static final int BOOKS = 12;
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// [SystemCatalog] on real processes: its rows equal those that the node's own state gives.
+@Tag("full")
 class SystemCatalogIT {
     @TempDir Path directory;
     private List<ExampleProcess> nodes = List.of();

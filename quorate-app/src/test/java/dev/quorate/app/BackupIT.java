@@ -24,6 +24,7 @@ import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -32,6 +33,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /// A backup under load contains one moment of all groups, and is restored into a smaller cluster;
 /// so is any moment after it, from the archived changes.
+@Tag("full")
 class BackupIT {
     private static final int WRITERS = 6;
     private static final int GROUPS = 4;

@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 
 /// Invalid input at all ports of a node. The node must refuse it, report the reason, and keep
 /// serving requests.
+@Tag("full")
 class BadInputIT {
     private static final long SEED = 20_260_101;
     private static final int ROUNDS = 60;

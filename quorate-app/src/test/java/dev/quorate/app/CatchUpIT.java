@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -32,6 +33,7 @@ import redis.clients.jedis.JedisCluster;
 ///
 /// More data: `-Dcatchup.mib=5120`.
 @Isolated("changes a system property, and the disk is its subject")
+@Tag("full")
 class CatchUpIT {
     private static final int MIB = Integer.getInteger("catchup.mib", 256);
     private static final int KILLED_MIB = 32;

@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 
 /// A row that was changed on one stopped replica is found, reported and repaired.
+@Tag("full")
 class CheckIT {
     private static final int GROUPS = 2;
     private static final String KEY = Clusters.keyOf(1, GROUPS, "changed");

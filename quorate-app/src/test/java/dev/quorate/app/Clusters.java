@@ -7,6 +7,7 @@ import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
+import dev.quorate.app.cluster.PidFile;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
@@ -111,5 +112,10 @@ final class Clusters {
                         .orElseThrow(() -> new AssertionError("no process " + pid + " to kill"));
         process.destroyForcibly();
         process.onExit().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    /// Kills the present process of a node, which may have been restarted.
+    static void kill(ReadyFile.Node node) {
+        kill(PidFile.process(Path.of(node.dir())).orElseThrow().pid());
     }
 }

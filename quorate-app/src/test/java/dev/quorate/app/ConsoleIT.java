@@ -11,12 +11,14 @@ import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.ClusterPipeline;
 import redis.clients.jedis.JedisCluster;
 
 /// The console of a real cluster in a browser. Images of the page are in `target/screenshots`.
+@Tag("full")
 class ConsoleIT {
     private static final Path IMAGES = Path.of("target", "screenshots");
     private static final int WIDE = 1280;

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import redis.clients.jedis.JedisCluster;
 /// while it starts.
 ///
 /// More rounds: `./build crash --rounds N`. Same random choices: `-Dcrash.seed=SEED`.
+@Tag("sized")
 class CrashIT {
     private static final int GROUPS = 16;
     private static final int WRITERS = 6;

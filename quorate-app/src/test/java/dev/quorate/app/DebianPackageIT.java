@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The Debian package that `mvn package` makes, installed in a directory.
+@Tag("full")
 class DebianPackageIT {
     private static final String ACCOUNT = "root:x:0:0::/root:/bin/sh\n";
 

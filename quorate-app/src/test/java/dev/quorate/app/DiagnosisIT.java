@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -31,6 +32,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 
 /// Slow commands, and the files for bug reports, of a running cluster.
+@Tag("full")
 class DiagnosisIT {
     private static final String VALUE = "value-of-a-user";
     private static final String PASSWORD = "pass-of-a-user";

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 
 /// Five node processes detect the end of one of them, and its restart.
+@Tag("full")
 class FiveNodesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 

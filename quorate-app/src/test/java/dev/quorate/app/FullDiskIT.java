@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import redis.clients.jedis.JedisCluster;
 /// The disk of one node is full. The node must keep running, the cluster must continue, and the
 /// node must recover when there is space again (rule R8). If no small file system can be mounted,
 /// or with `-Dfulldisk.quota`, the test uses the quota of the journal instead.
+@Tag("full")
 class FullDiskIT {
     private static final int GROUPS = 3;
     private static final int VALUE_BYTES = 64 << 10;

@@ -31,12 +31,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 
 /// Nodes join, leave and are replaced while clients write, with the commands that operators use.
 /// The joining node is killed several times. No acknowledged write may be lost.
+@Tag("full")
 class GrowthIT {
     private static final int GROUPS = 4;
     private static final int KILLS = 3;

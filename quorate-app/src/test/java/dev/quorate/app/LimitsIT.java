@@ -12,12 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// The limits in `docs/redis-compatibility.md`, with a cluster of three node processes.
+@Tag("full")
 class LimitsIT {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
@@ -30,6 +31,7 @@ import redis.clients.jedis.JedisCluster;
 /// A vShard with much data moves to another group and back while clients write to it. Set
 /// `move.mib` for another size. How long writes were paused is in the log, and not checked: it
 /// depends on the machine.
+@Tag("full")
 class MoveIT {
     private static final int MIB = Integer.getInteger("move.mib", 64);
     private static final String PREFIX = "{move}";

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
@@ -18,6 +19,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /// Pauses a node with SIGSTOP while clients write. The other nodes must continue. The paused node
 /// must catch up afterwards and never return stale values. The histories of clients with common
 /// keys must be linearizable.
+@Tag("full")
 class PauseIT {
     private static final int GROUPS = 3;
     private static final int WRITERS = 4;

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import redis.clients.jedis.JedisCluster;
 
 /// Two of three nodes are gone for ever; the third continues alone, and a new one joins.
+@Tag("full")
 class RecoveryIT {
     private static final int GROUPS = 2;
     private static final int KEYS = 100;

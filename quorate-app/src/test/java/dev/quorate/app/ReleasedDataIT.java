@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import redis.clients.jedis.JedisCluster;
 /// fetched snapshots, one had a replica replaced after damage, and one was killed.
 ///
 /// The keys and certificates in the archives were made for these tests.
+@Tag("full")
 class ReleasedDataIT {
     @TempDir private Path directory;
 

@@ -82,7 +82,7 @@ final class RepeatedWork implements AutoCloseable {
     /// @param scripts running clients that are processes of their own
     void continueWithout(ReadyFile.Node node, List<ClientScript> scripts) throws IOException {
         awaitRounds("at first");
-        Clusters.kill(node.pid());
+        Clusters.kill(node);
         awaitRounds("while a node is down");
         Clusters.restart(node);
         Clusters.awaitReady(node);

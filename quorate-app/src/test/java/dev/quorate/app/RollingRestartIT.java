@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
@@ -25,6 +26,7 @@ import redis.clients.jedis.JedisCluster;
 /// addresses. Every request must succeed at the second attempt.
 ///
 /// The election timeout is long, so that a busy machine causes no elections.
+@Tag("full")
 class RollingRestartIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Pattern PORT = Pattern.compile("(listen = \"127\\.0\\.0\\.1:)\\d+");

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ import redis.clients.jedis.Jedis;
 
 /// A node with few file descriptors and little memory serves requests despite many or slow clients.
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class ScarceResourcesIT {
     private static final Duration STOPPED = Duration.ofMinutes(1);
     private static final int VALUE_BYTES = 700_000;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the manual for operators: the page that leads from the package to a secured cluster, and on
 /// that cluster the commands of the other pages.
 @EnabledOnOs(OS.LINUX) // others have only one loopback address
+@Tag("full")
 class SecuredClusterIT {
     /// Commands that other tests run: they need a new or a stopped cluster.
     private static final List<String> ELSEWHERE =

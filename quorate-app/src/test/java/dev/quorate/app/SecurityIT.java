@@ -30,12 +30,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import redis.clients.jedis.JedisCluster;
 
 /// Certificates and join tokens of a running cluster, with the commands that operators use.
+@Tag("full")
 class SecurityIT {
     @TempDir private Path directory;
 

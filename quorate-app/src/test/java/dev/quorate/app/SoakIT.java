@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import redis.clients.jedis.Jedis;
 /// `-Dsoak.seconds` sets the duration of the faults. With `-Dsoak.from`, the `quorate-app/target`
 /// of release 24ff7e1, that release founds the cluster, and the nodes are upgraded one by one
 /// meanwhile.
+@Tag("full")
 class SoakIT {
     private static final int NODES = 5;
     private static final int GROUPS = 3;

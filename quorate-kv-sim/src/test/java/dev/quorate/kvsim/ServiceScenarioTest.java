@@ -7,11 +7,13 @@ import dev.quorate.sim.Report;
 import dev.quorate.sim.SimCluster;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// System properties: `service.seeds` (seeds of each scenario) and `sim.base` (the first one).
+@Tag("full")
 class ServiceScenarioTest {
     @Test
     void seedsFindNoViolationAndReachEveryKindOfOperation() {

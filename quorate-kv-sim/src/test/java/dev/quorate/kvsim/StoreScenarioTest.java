@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// System properties: `store.seeds` (seeds of each scenario) and `sim.base` (the first one).
 class StoreScenarioTest {
     @Test
+    @Tag("full")
     void seedsFindNoViolationAndReachEveryKindOfOperation() {
         Map<String, Integer> counts = new TreeMap<>();
         long first = Long.getLong("sim.base", 1);

@@ -25,11 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that keep short logs: whoever was away is brought back by a snapshot, and what was
 /// written once stays written once.
+@Tag("full")
 class CatchingUpTest {
     private static final GroupId GROUP = new GroupId(1);
     private static final int WRITES = 400;

@@ -7,10 +7,12 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that is drained for maintenance, over real links and files.
+@Tag("full")
 class DrainTest {
     private static final NodeId THIRD = new NodeId(3);
 

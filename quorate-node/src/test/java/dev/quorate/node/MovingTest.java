@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that come back at other addresses while clients write. Only the one that moved is told
 /// where it is: the others find out.
+@Tag("full")
 class MovingTest {
     @TempDir Path directory;
     private final Map<Integer, String> addresses = new TreeMap<>();

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes that know each other by the names of their hosts, and a name service that changes its mind
 /// or has none. Elsewhere than on Linux a machine has but one loopback address.
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class NamedHostsTest {
     @TempDir Path directory;
     private final Map<String, InetAddress> names = new ConcurrentHashMap<>();

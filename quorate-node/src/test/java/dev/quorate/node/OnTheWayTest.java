@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// On Linux, where all of 127.0.0.0/8 is this machine: snapshots are fetched from the host of the
 /// links, from a port that both sides of the relay must have.
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class OnTheWayTest {
     private static final GroupId GROUP = new GroupId(1);
     private static final String SECRET = "the-launch-code-is-0000-1111";

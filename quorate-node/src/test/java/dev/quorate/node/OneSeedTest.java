@@ -7,11 +7,13 @@ import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that are all elsewhere than anybody knows, but for one address that each of them was
 /// given.
+@Tag("full")
 class OneSeedTest {
     private static final int NODES = 5;
     private static final GroupId G1 = new GroupId(1);

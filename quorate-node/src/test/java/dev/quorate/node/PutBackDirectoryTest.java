@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The whole directory of a node is copied while it runs, the cluster goes on, and the copy is
 /// started: in place of the node, or beside it (rules R7, R25).
+@Tag("full")
 class PutBackDirectoryTest {
     private static final GroupId GROUP = new GroupId(1);
 

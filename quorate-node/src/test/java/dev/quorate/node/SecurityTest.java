@@ -51,11 +51,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Certificates, authorities, tokens and revocation in a cluster of three whole nodes in one
 /// process, over real sockets and files.
+@Tag("full")
 class SecurityTest {
     private static final GroupId GROUP = new GroupId(1);
 

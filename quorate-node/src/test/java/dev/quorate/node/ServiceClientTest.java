@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class ServiceClientTest {
     }
 
     @Test
+    @Tag("full")
     void aWatchMissesNothingWhileNodesRestart() throws Exception {
         try (Trio trio = new Trio(directory, Map.of()).hosting(Services.of(Stock.SERVICE))) {
             trio.startAll();

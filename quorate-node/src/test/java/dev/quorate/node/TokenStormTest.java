@@ -27,11 +27,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One join token and many who hold it (rule R23), while the nodes that decide about it go and come
 /// back.
+@Tag("full")
 class TokenStormTest {
     private static final int PRESENTERS = 100;
 

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,9 +16,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EmbeddedRunTest {
     @TempDir Path directory;
 
+    @Test
+    void quorateAcknowledgesWrites() throws Exception {
+        everySystemAcknowledgesWrites(EmbeddedRun.Kind.QUORATE);
+    }
+
     /// Without etcd, whose program is no library.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ETCD")
+    @Tag("full")
     void everySystemAcknowledgesWrites(EmbeddedRun.Kind kind) throws Exception {
         int groups = kind.hasOneGroup() ? 1 : 2;
         try (PeerSystem system = kind.start(new Setup(directory, groups))) {

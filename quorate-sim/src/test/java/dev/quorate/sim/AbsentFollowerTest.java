@@ -7,10 +7,12 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A follower that is down costs the group nothing but its vote, and catches up with one snapshot.
+@Tag("full")
 class AbsentFollowerTest {
     private static final GroupId G1 = new GroupId(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Crashes a process at every effect and in every force of the journal, one after the other, while
 /// a cluster is founded and while nodes join, leave and are removed. The cluster must always reach
 /// the requested state.
+@Tag("full")
 class CrashDuringMembershipChangeTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N3 = new NodeId(3);

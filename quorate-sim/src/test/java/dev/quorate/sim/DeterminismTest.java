@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ class DeterminismTest {
 
     /// The iteration order of `Set.of`, and identity hash codes, differ between JVMs only.
     @Test
+    @Tag("full")
     void aSeedGivesTheSameRunInAnotherJvm() throws Exception {
         String[] arguments = {"--scenario", "all", "--seed", "77"};
         StringWriter here = new StringWriter();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs new seeds of all scenarios: as many as the time allows, but at least a given number. The
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// System properties: `sim.seeds` (maximum number of runs, 2000), `sim.seedsMin` (minimum, 300),
 /// `sim.seconds` (time after which the minimum is enough, 90), `sim.base` (first seed).
+@Tag("sized")
 class FreshSeedsTest {
     private static final long RUNS_MAX = Long.getLong("sim.seeds", 2_000);
     private static final long RUNS_MIN = Math.min(RUNS_MAX, Long.getLong("sim.seedsMin", 300));

@@ -10,9 +10,11 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster with many more nodes than group 0 has voters; the other nodes are its learners.
+@Tag("full")
 class LargeClusterTest {
     private static final int FOUNDERS = 78;
 

@@ -11,6 +11,7 @@ import dev.quorate.sim.ServiceSimulation.Reply;
 import dev.quorate.sim.ServiceSimulation.State;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An application's service under simulated faults.
@@ -53,6 +54,7 @@ class ServiceSimulationTest {
     }
 
     @Test
+    @Tag("sized")
     void acknowledgedPaymentsAreThereOnce() {
         Service<Long, Long, Long> bank = Bank.service(() -> 0);
         Payments[] last = new Payments[1];

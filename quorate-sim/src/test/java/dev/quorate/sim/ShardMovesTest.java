@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// VShards move between groups while clients work; the scenario checks every answer.
 class ShardMovesTest {
     @Test
+    @Tag("full")
     void shardsArriveUnderFaults() {
         int moved = 0;
         int merged = 0;

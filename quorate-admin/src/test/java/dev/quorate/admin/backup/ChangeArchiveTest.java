@@ -34,10 +34,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Moments between backups, on one node.
+@Tag("full")
 class ChangeArchiveTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Bytes KEY = Bytes.utf8("key");

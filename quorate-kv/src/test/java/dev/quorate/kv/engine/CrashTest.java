@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// State after `kill -9` (rules R3, R4, R25): data, saved results and applied index are consistent,
 /// all flushed data exists, a restore has either completed or had no effect, and destroyed data
 /// does not reappear.
+@Tag("full")
 class CrashTest {
     private static final int ROUNDS = 4;
 

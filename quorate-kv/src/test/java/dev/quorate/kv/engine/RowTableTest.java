@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowTableTest {
@@ -17,6 +18,7 @@ class RowTableTest {
     private record Row(int owner, Optional<Bytes> value) {}
 
     @Test
+    @Tag("full")
     void answersLikeAMapAfterRandomChanges() {
         for (long seed = 1; seed <= 200; seed++) {
             Random random = new Random(seed);

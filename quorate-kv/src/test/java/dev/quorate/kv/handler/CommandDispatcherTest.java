@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ class CommandDispatcherTest {
     }
 
     @Test
+    @Tag("full")
     void readsOfADisconnectedClientAreCancelledButNotItsWrites() throws IOException {
         // given
         cluster.hold();

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -105,6 +106,7 @@ class KeyTransferTest {
     }
 
     @Test
+    @Tag("full")
     void longStreamsAreRestored() throws Exception {
         int entries = 20_000;
         for (int i = 0; i < 2; i++) {

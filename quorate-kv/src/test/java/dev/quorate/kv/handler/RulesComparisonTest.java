@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares the rules for users with those of a Redis server.
+@Tag("full")
 class RulesComparisonTest {
     private static final String[] COMMANDS = {
         "ACL SETUSER a on nopass ~app:* +@all -flushall (+get ~cache:*) (%R~ro:* +@read &news"

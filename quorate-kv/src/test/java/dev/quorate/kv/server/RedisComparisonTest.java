@@ -18,12 +18,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends random commands to this store and to a Redis server, and compares the answers. For other
 /// commands than the usual ones, set `-Dredis.seed` and `-Dredis.commands`.
+@Tag("full")
 class RedisComparisonTest {
     private static final int COMMANDS = Integer.getInteger("redis.commands", 4_000);
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rows of lists, sets and sorted sets.
@@ -131,6 +132,7 @@ class CollectionsTest {
 
     /// The answer is one number, however large the members are together.
     @Test
+    @Tag("full")
     void largeCollectionsAreCounted() {
         TestMachine test = new TestMachine();
         int count = 20_000;

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Scripts and transactions have equal results on all replicas, and a limited duration.
+@Tag("full")
 class EntryWorkTest {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int SLOT = KeySlot.of(Bytes.utf8("k").toByteArray());

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -93,6 +94,7 @@ class LimitRollbackTest {
 
     @ParameterizedTest(name = "{index}: {0}")
     @MethodSource("limits")
+    @Tag("full")
     void anEntryThatExceedsALimitIsLikeAnEmptyOne(String error, String line) {
         // with an archive every entry is written at once; without, it shares its batch
         for (boolean isArchived : List.of(false, true)) {
@@ -210,6 +212,7 @@ class LimitRollbackTest {
 
     @ParameterizedTest
     @CsvSource({"3, 100000", "4, 100001"})
+    @Tag("full")
     void largeCountsAreHonouredFromVersionFour(int version, int taken) {
         test.inVersion(version);
         fill("sadd @s", " ", 110_000);
@@ -222,6 +225,7 @@ class LimitRollbackTest {
     }
 
     @Test
+    @Tag("full")
     void aCountBeyondWhatAnEntryMayWriteTakesNothing() {
         fill("zadd @z", " 1 " + "m".repeat(60), 110_000);
 

@@ -13,6 +13,7 @@ import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ class RefusedCommandsTest {
         "zadd {k}a, zremrangebyrank {k}a 0 -1",
         "zadd {k}a, copy {k}a {k}t replace",
     })
+    @Tag("full")
     void tooManyElements(String filling, String refused) {
         TestMachine test = new TestMachine();
         write(test, "rpush {k}t old");

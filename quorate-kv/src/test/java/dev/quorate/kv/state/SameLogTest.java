@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// On RocksDB the same log gives the same rows, replies and step counts, however it is batched and
 /// wherever the machine is reopened. `-Dsamelog.seeds=N` runs more seeds.
+@Tag("full")
 class SameLogTest {
     private static final int ENTRIES = 1_500;
     private static final GroupId GROUP = new GroupId(1);

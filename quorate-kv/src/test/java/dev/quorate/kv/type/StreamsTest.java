@@ -12,6 +12,7 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Times, limits and costs of streams. Their answers are compared with those of Redis elsewhere.
@@ -69,6 +70,7 @@ class StreamsTest {
 
     /// Many entries and groups can be removed, and cost as much as there is to do.
     @Test
+    @Tag("full")
     void longStreamsAreTrimmedInParts() {
         String add = "redis.call('xadd', KEYS[1], '*', 'a', 1)";
         for (int i = 0; i < 6; i++) {

@@ -9,6 +9,7 @@ import dev.quorate.sim.Simulation;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ class TopologyScenarioTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Tag("full")
     void aStarKeepsALeader(long centre) {
         Simulation sim = busy(40 + centre, NODES).run(SECOND);
         keep(sim, (a, b) -> a == centre || b == centre);

@@ -8,10 +8,12 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// How long the other nodes take to declare a crashed node dead.
+@Tag("full")
 class DetectionTest {
     private static final int CRASHES = 150;
     private static final NodeId VICTIM = new NodeId(2);

@@ -6,10 +6,12 @@ import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.SwimConfig;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A healthy cluster has no false suspicions.
+@Tag("full")
 class HealthyClusterTest {
     @ParameterizedTest(name = "{0} nodes, loss {1}, seed {2}")
     @CsvSource({

@@ -8,11 +8,13 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// One node that is repeatedly unavailable must not cause others to be declared dead. Lifeguard was
 /// made for this case.
+@Tag("full")
 class StalledNodeTest {
     private static final SwimConfig PLAIN =
             new SwimConfig(

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +13,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.redisson.Redisson;
 import org.redisson.api.RBlockingQueue;
 import org.redisson.api.RLock;
@@ -28,16 +25,15 @@ import org.redisson.config.Config;
 import org.redisson.config.ReadMode;
 
 /// Locks and queues of Redisson, which are Lua scripts and messages.
-class RedissonIT {
+abstract class RedissonCases {
     private static final int SECONDS_MAX = 120;
 
-    @TempDir private static Path directory;
     private static DevProcess dev;
     private static RedissonClient redisson;
 
     @BeforeAll
-    static void start() throws IOException {
-        dev = Clusters.start(directory);
+    static void start() {
+        dev = ClientLibrariesIT.dev;
         Config config = new Config();
         config.useClusterServers()
                 .addNodeAddress(
@@ -55,7 +51,6 @@ class RedissonIT {
         if (redisson != null) {
             redisson.shutdown();
         }
-        dev.close();
     }
 
     @Test
@@ -111,7 +106,7 @@ class RedissonIT {
                 });
 
         ReadyFile.Node killed = dev.ready().nodes().getLast();
-        Clusters.kill(killed.pid());
+        Clusters.kill(killed);
 
         await("the map is there")
                 .atMost(SECONDS_MAX, TimeUnit.SECONDS)

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
@@ -43,16 +41,15 @@ import org.springframework.session.events.SessionExpiredEvent;
 import redis.clients.jedis.HostAndPort;
 
 /// Spring Data Redis and Spring Session, with and without support for Redis Cluster.
-class SpringIT {
+abstract class SpringCases {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    @TempDir private static Path directory;
     private static DevProcess dev;
     private static Map<String, LettuceConnectionFactory> connections;
 
     @BeforeAll
-    static void start() throws IOException {
-        dev = Clusters.start(directory);
+    static void start() {
+        dev = ClientLibrariesIT.dev;
         connections = connect(LIMIT);
     }
 
@@ -63,7 +60,7 @@ class SpringIT {
         LettuceClientConfiguration client =
                 LettuceClientConfiguration.builder()
                         .commandTimeout(timeout)
-                        .clientOptions(RedisClientsIT.FOLLOWING_CHANGES)
+                        .clientOptions(RedisClientCases.FOLLOWING_CHANGES)
                         .build();
         var factories =
                 Map.of(
@@ -83,7 +80,6 @@ class SpringIT {
     @AfterAll
     static void stop() {
         connections.values().forEach(LettuceConnectionFactory::destroy);
-        dev.close();
     }
 
     @ParameterizedTest
@@ -213,7 +209,7 @@ class SpringIT {
 
     @Test
     void applicationsWorkWhileANodeIsKilledAndComesBack() throws IOException {
-        Map<String, LettuceConnectionFactory> factories = connect(RedisClientsIT.ANSWER_TIMEOUT);
+        Map<String, LettuceConnectionFactory> factories = connect(RedisClientCases.ANSWER_TIMEOUT);
         try (RepeatedWork work = new RepeatedWork()) {
             factories.forEach((kind, factory) -> {
                 StringRedisTemplate template = new StringRedisTemplate(factory);
@@ -248,11 +244,11 @@ class SpringIT {
     private static void fillAndClear(Cache cache) {
         cache.put("ada", "Ada");
         await("the value")
-                .atMost(RedisClientsIT.ANSWER_TIMEOUT)
+                .atMost(RedisClientCases.ANSWER_TIMEOUT)
                 .until(() -> "Ada".equals(cache.get("ada", String.class)));
         cache.clear();
         await("an empty cache")
-                .atMost(RedisClientsIT.ANSWER_TIMEOUT)
+                .atMost(RedisClientCases.ANSWER_TIMEOUT)
                 .until(() -> cache.get("ada") == null);
     }
 }

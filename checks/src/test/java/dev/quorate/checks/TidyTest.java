@@ -1,4 +1,4 @@
-package dev.quorate.app;
+package dev.quorate.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -12,14 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Redis clients for Node.js work without changes, also while a node is killed and started again.
 /// The scripts and the versions of the clients are in `src/test/resources/node`.
-class JavaScriptClientsIT {
+abstract class JavaScriptCases {
     private static final int MINUTES_MAX = 5;
 
     /// Packages are installed here, because the scripts must be beside them.
@@ -55,14 +54,7 @@ class JavaScriptClientsIT {
                         .start();
         assertThat(npm.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).as("npm ci has ended").isTrue();
         assertThat(npm.exitValue()).as("npm ci: " + Files.readString(printed)).isZero();
-        dev = Clusters.start(directory.resolve("cluster"));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (dev != null) {
-            dev.close();
-        }
+        dev = ClientLibrariesIT.dev;
     }
 
     @Test

@@ -33,7 +33,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,7 @@ import redis.clients.jedis.args.ListDirection;
 import redis.clients.jedis.params.SetParams;
 
 /// Existing Redis clients work without changes.
-class RedisClientsIT {
+abstract class RedisClientCases {
     private static final int SECONDS_MAX = 120;
     private static final int KEYS = 200;
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
@@ -70,13 +69,8 @@ class RedisClientsIT {
     private static DevProcess dev;
 
     @BeforeAll
-    static void startCluster() throws IOException {
-        dev = Clusters.start(directory);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        dev.close();
+    static void useCluster() {
+        dev = ClientLibrariesIT.dev;
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -42,6 +43,7 @@ class DisasterTest {
     private static int recovered;
 
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> noGroupWithMissingEntriesIsCalledWhole() {
         long first = Long.getLong("sim.seed", 1);
         long count = Long.getLong("sim.seed") != null ? 1 : Long.getLong("sim.seeds", 12);

@@ -97,6 +97,7 @@ class ServiceClientTest {
 
     @Test
     void theStateSurvivesARestartAndSoDoesTheHistory() throws Exception {
+        prepareWithFrequentSaves();
         Watch.Position first;
         try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE))) {
             ServiceClient<Stock.Change, Integer, Integer> stock = node.service(Stock.SERVICE);
@@ -209,6 +210,7 @@ class ServiceClientTest {
     void aStateThatDoesNotLoadKeepsItsLogAndItsGroup() throws Exception {
         Service<String, Void, Object> service = Json.service("fragile", Fragile::new);
         String large = "x".repeat(1 << 20);
+        prepareWithFrequentSaves();
         try (Quorate node = Quorate.startSingle(directory, Services.of(service))) {
             ServiceClient<String, Void, Object> client =
                     node.service(service).withDeadline(Duration.ofMinutes(1));
@@ -243,6 +245,17 @@ class ServiceClientTest {
                             isSaved(directory.resolve("states"))
                                     && node.lifecycle() instanceof Lifecycle.Ready);
         }
+    }
+
+    private void prepareWithFrequentSaves() throws IOException {
+        Map<String, String> settings =
+                Map.of("journal.segment", "16MiB", "apply.flush-every", "200ms");
+        Founders.prepare(
+                new Founders.Plan(
+                        List.of(new Founders.Founder(directory, "", "", "", settings)),
+                        1,
+                        1,
+                        directory));
     }
 
     private static boolean isSaved(Path states) throws IOException {

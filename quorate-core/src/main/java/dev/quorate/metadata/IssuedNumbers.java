@@ -1,6 +1,5 @@
 package dev.quorate.metadata;
 
-import dev.quorate.metadata.rules.MetadataDraft;
 import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +31,11 @@ public final class IssuedNumbers {
                 floor(view.settings()), value == null ? 0 : number(value.content().toUtf8()));
     }
 
-    /// The fencing token of a value that the present entry creates.
-    public static long token(MetadataDraft draft) {
-        return draft.index + (draft.version < ClusterVersion.V4 ? 0 : tokenFloor(draft.settings));
+    /// The fencing token of a value that the entry at an index creates.
+    ///
+    /// @param version the cluster version
+    public static long token(long index, int version, Map<String, String> settings) {
+        return index + (version < ClusterVersion.V4 ? 0 : tokenFloor(settings));
     }
 
     private static long tokenFloor(Map<String, String> settings) {

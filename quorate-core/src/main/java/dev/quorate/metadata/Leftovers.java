@@ -1,13 +1,9 @@
 package dev.quorate.metadata;
 
-import dev.quorate.metadata.rules.MetadataDraft;
+import dev.quorate.metadata.rules.SettingRules;
 import dev.quorate.types.ClusterVersion;
-import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// Finds what remains in group 0 of barriers that were passed and of settings that were deleted.
 /// The leader of group 0 proposes its removal, so it does not matter which node or release left it.
@@ -53,31 +49,6 @@ public final class Leftovers {
         return view.version() >= ClusterVersion.V4
                 && view.settings().size() >= ClusterSettings.COUNT_MAX / 2
                 && view.settings().entrySet().stream()
-                        .anyMatch(setting -> isUnused(setting, view.routing()));
-    }
-
-    /// The settings without the unused ones; removes the versions of those from the draft.
-    public static SortedMap<String, String> dropSettings(
-            MetadataDraft draft, SortedMap<String, String> settings) {
-        SortedMap<String, String> used = new TreeMap<>(settings);
-        used.entrySet().removeIf(setting -> isUnused(setting, draft.routing));
-        for (RegistryValue version : draft.registry.valuesOf(SETTING)) {
-            if (!used.containsKey(version.key().name())) {
-                draft.registry = draft.registry.without(version.key());
-            }
-        }
-        return used;
-    }
-
-    private static boolean isUnused(Map.Entry<String, String> setting, RoutingTable routing) {
-        String prefix = ClusterSettings.CONSTRAINTS + ".";
-        if (setting.getValue().isEmpty()) {
-            return true;
-        }
-        if (!setting.getKey().startsWith(prefix)) {
-            return false;
-        }
-        String group = setting.getKey().substring(prefix.length());
-        return group.matches("[0-9]{1,9}") && routing.isRemoved(new GroupId(Long.parseLong(group)));
+                        .anyMatch(setting -> SettingRules.isUnused(setting, view.routing()));
     }
 }

@@ -42,7 +42,7 @@ public final class RegistryTable {
     }
 
     /// The values of a kind, by name and member.
-    List<RegistryValue> valuesOf(String kind) {
+    public List<RegistryValue> valuesOf(String kind) {
         return values.valuesFrom(
                 new RegistryKey(kind, "\0", ""), value -> value.key().kind().equals(kind));
     }

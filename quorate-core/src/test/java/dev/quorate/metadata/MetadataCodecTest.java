@@ -25,12 +25,26 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Encoding of metadata entries and states.
 class MetadataCodecTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/metadata");
     private static final HexFormat HEX = HexFormat.of();
+
+    @Test
+    void everyRecordHasExactlyOneRowWithItsOwnCode() {
+        List<Class<?>> rows = Stream.of(EntryKind.values()).<Class<?>>map(EntryKind::type).toList();
+        assertThat(rows).containsExactlyInAnyOrderElementsOf(records(MetadataEntry.class).toList());
+        assertThat(EntryKind.values()).extracting(EntryKind::code).doesNotHaveDuplicates();
+    }
+
+    private static Stream<Class<?>> records(Class<?> type) {
+        return type.isRecord()
+                ? Stream.of(type)
+                : Stream.of(type.getPermittedSubclasses()).flatMap(MetadataCodecTest::records);
+    }
 
     @Test
     void everyKindHasItsGoldenBytes() throws IOException {

@@ -1,8 +1,10 @@
 package dev.quorate.metadata.codec;
 
+import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.CatalogHistory;
 import dev.quorate.metadata.CommittedEntry;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.RequestId;
 import java.nio.ByteBuffer;
@@ -13,6 +15,34 @@ import java.util.stream.LongStream;
 /// The fields of the catalog's history in the state. Tags are never changed or reused.
 final class CatalogFields {
     private CatalogFields() {}
+
+    static FieldWriter writeAudited(FieldWriter to, MetadataEntry.CatalogDdlAudited e) {
+        return to.bytes(1, e.payload())
+                .text(2, e.author().userId())
+                .text(3, e.author().userName())
+                .text(4, e.author().statement());
+    }
+
+    static MetadataEntry.CatalogDdlAudited readAudited(FieldReader from) {
+        Bytes payload = from.bytes(1);
+        var author = new CatalogChange.Author(from.text(2), from.text(3), from.text(4));
+        return new MetadataEntry.CatalogDdlAudited(payload, author, from.unknown());
+    }
+
+    static FieldWriter writeOnce(FieldWriter to, CatalogEntry.Once e) {
+        return to.numbers(1, new long[] {e.id().high(), e.id().low()})
+                .entries(2, List.of(e.entry()));
+    }
+
+    static CatalogEntry.Once readOnce(FieldReader from) {
+        long[] id = from.numbers(1);
+        List<MetadataEntry> entries = from.entries(2);
+        if (id.length != 2 || entries.size() != 1) {
+            throw from.malformed("one id and one entry are expected");
+        }
+        return new CatalogEntry.Once(
+                new RequestId(id[0], id[1]), entries.getFirst(), from.unknown());
+    }
 
     static FieldWriter history(CatalogHistory history) {
         List<byte[]> entries = new ArrayList<>();

@@ -14,62 +14,65 @@ import java.util.List;
 final class DescriptorFields {
     private DescriptorFields() {}
 
-    static FieldWriter write(FieldWriter to, DescriptorChange change) {
-        return switch (change) {
-            case DescriptorChange.LeaseGrant e -> to.message(1, lease(e.lease()));
-            case DescriptorChange.LeaseRelease e ->
-                    to.number(1, e.node().value())
-                            .number(2, e.incarnation())
-                            .sequence(
-                                    3,
-                                    e.descriptors().stream()
-                                            .map(id -> descriptor(id).toByteArray())
-                                            .toList());
-            case DescriptorChange.DrainStart e ->
-                    drain(to, e.descriptor(), e.upToVersion(), e.expiresAtMicros());
-            case DescriptorChange.DrainAttempt e -> attempt(to, e.drain(), e.attempt());
-            case DescriptorChange.DrainWithdrawal e ->
-                    to.message(1, descriptor(e.descriptor())).number(4, e.attempt());
-            case DescriptorChange.DrainEnd e -> to.message(1, descriptor(e.descriptor()));
-        };
+    static FieldWriter writeRelease(FieldWriter to, DescriptorChange.LeaseRelease e) {
+        return to.number(1, e.node().value())
+                .number(2, e.incarnation())
+                .sequence(
+                        3,
+                        e.descriptors().stream().map(id -> descriptor(id).toByteArray()).toList());
     }
 
-    static DescriptorChange read(EntryKind kind, FieldReader from) {
-        return switch (kind) {
-            case DESCRIPTOR_LEASE_GRANT -> {
-                DescriptorLease lease = readLease(from.message(1));
-                yield new DescriptorChange.LeaseGrant(lease, from.unknown());
-            }
-            case DESCRIPTOR_LEASE_RELEASE -> {
-                NodeId node = from.node(1);
-                long incarnation = from.number(2);
-                List<DescriptorId> descriptors = new ArrayList<>();
-                for (ByteBuffer part : from.sequence(3)) {
-                    descriptors.add(readDescriptor(part));
-                }
-                yield new DescriptorChange.LeaseRelease(
-                        node, incarnation, descriptors, from.unknown());
-            }
-            case DESCRIPTOR_DRAIN_START -> {
-                DescriptorTable.Drain drain = readDrain(from);
-                yield new DescriptorChange.DrainStart(
-                        drain.descriptor(),
-                        drain.upToVersion(),
-                        drain.expiresAtMicros(),
-                        from.unknown());
-            }
-            case DESCRIPTOR_DRAIN_ATTEMPT ->
-                    new DescriptorChange.DrainAttempt(
-                            readDrain(from), from.number(4), from.unknown());
-            case DESCRIPTOR_DRAIN_WITHDRAWAL ->
-                    new DescriptorChange.DrainWithdrawal(
-                            readDescriptor(from.message(1)), from.number(4), from.unknown());
-            case DESCRIPTOR_DRAIN_END -> {
-                DescriptorId descriptor = readDescriptor(from.message(1));
-                yield new DescriptorChange.DrainEnd(descriptor, from.unknown());
-            }
-            default -> throw from.malformed("not an entry about descriptors: " + kind);
-        };
+    static DescriptorChange.LeaseRelease readRelease(FieldReader from) {
+        NodeId node = from.node(1);
+        long incarnation = from.number(2);
+        List<DescriptorId> descriptors = new ArrayList<>();
+        for (ByteBuffer part : from.sequence(3)) {
+            descriptors.add(readDescriptor(part));
+        }
+        return new DescriptorChange.LeaseRelease(node, incarnation, descriptors, from.unknown());
+    }
+
+    static FieldWriter writeDrainStart(FieldWriter to, DescriptorChange.DrainStart e) {
+        return drain(to, e.descriptor(), e.upToVersion(), e.expiresAtMicros());
+    }
+
+    static DescriptorChange.DrainStart readDrainStart(FieldReader from) {
+        DescriptorTable.Drain drain = readDrain(from);
+        return new DescriptorChange.DrainStart(
+                drain.descriptor(), drain.upToVersion(), drain.expiresAtMicros(), from.unknown());
+    }
+
+    static FieldWriter writeDrainAttempt(FieldWriter to, DescriptorChange.DrainAttempt e) {
+        return attempt(to, e.drain(), e.attempt());
+    }
+
+    static DescriptorChange.DrainAttempt readDrainAttempt(FieldReader from) {
+        return new DescriptorChange.DrainAttempt(readDrain(from), from.number(4), from.unknown());
+    }
+
+    static FieldWriter writeGrant(FieldWriter to, DescriptorChange.LeaseGrant e) {
+        return to.message(1, lease(e.lease()));
+    }
+
+    static DescriptorChange.LeaseGrant readGrant(FieldReader from) {
+        return new DescriptorChange.LeaseGrant(readLease(from.message(1)), from.unknown());
+    }
+
+    static FieldWriter writeDrainEnd(FieldWriter to, DescriptorChange.DrainEnd e) {
+        return to.message(1, descriptor(e.descriptor()));
+    }
+
+    static DescriptorChange.DrainEnd readDrainEnd(FieldReader from) {
+        return new DescriptorChange.DrainEnd(readDescriptor(from.message(1)), from.unknown());
+    }
+
+    static FieldWriter writeWithdrawal(FieldWriter to, DescriptorChange.DrainWithdrawal e) {
+        return to.message(1, descriptor(e.descriptor())).number(4, e.attempt());
+    }
+
+    static DescriptorChange.DrainWithdrawal readWithdrawal(FieldReader from) {
+        return new DescriptorChange.DrainWithdrawal(
+                readDescriptor(from.message(1)), from.number(4), from.unknown());
     }
 
     static FieldWriter table(DescriptorTable table) {

@@ -3,12 +3,15 @@ package dev.quorate.metadata.codec;
 import static dev.quorate.metadata.MetadataFormatException.Problem.MALFORMED;
 import static dev.quorate.metadata.MetadataFormatException.Problem.UNKNOWN_KIND;
 
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataFormatException;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
+import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -24,11 +27,18 @@ import org.jspecify.annotations.Nullable;
 /// bytes, whatever lengths they claim.
 public final class FieldReader {
     private final String what;
+    private final int depth;
     private final TreeMap<Integer, ByteBuffer> fields = new TreeMap<>();
 
     /// @param what name of the message, for error messages
     public FieldReader(String what, ByteBuffer from) {
+        this(what, from, 0);
+    }
+
+    /// @param depth number of entries that enclose the one with these fields
+    FieldReader(String what, ByteBuffer from, int depth) {
         this.what = what;
+        this.depth = depth;
         ByteBuffer rest = from.slice().order(ByteOrder.LITTLE_ENDIAN);
         int last = 0;
         while (rest.hasRemaining()) {
@@ -43,6 +53,18 @@ public final class FieldReader {
             fields.put(tag, content);
             last = tag;
         }
+    }
+
+    List<MetadataEntry> entries(int tag) {
+        return EntryEnvelope.readAll(this, tag, depth + 1);
+    }
+
+    GroupId group(int tag) {
+        return new GroupId(number(tag));
+    }
+
+    VShardId vshard(int tag) {
+        return new VShardId(count(tag));
     }
 
     public long number(int tag) {

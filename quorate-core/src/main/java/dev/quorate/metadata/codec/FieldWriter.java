@@ -1,5 +1,6 @@
 package dev.quorate.metadata.codec;
 
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Member;
@@ -21,6 +22,20 @@ public final class FieldWriter {
     static final int HEADER_LENGTH = 5;
 
     private final TreeMap<Integer, byte[]> fields = new TreeMap<>();
+    private final int depth;
+
+    public FieldWriter() {
+        this(0);
+    }
+
+    /// @param depth number of entries that enclose the one with these fields
+    FieldWriter(int depth) {
+        this.depth = depth;
+    }
+
+    FieldWriter entries(int tag, List<MetadataEntry> entries) {
+        return sequence(tag, EntryEnvelope.writeAll(entries, depth + 1));
+    }
 
     public FieldWriter number(int tag, long value) {
         byte[] content = new byte[value == 0 ? 0 : 8];

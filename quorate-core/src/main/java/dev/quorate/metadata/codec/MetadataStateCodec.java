@@ -52,7 +52,7 @@ public final class MetadataStateCodec {
                         .message(15, VShardMoveFields.table(view.vshardMoves()))
                         .message(16, CatalogFields.history(view.catalog()))
                         .message(17, RegistryFields.table(view.registry()))
-                        .message(18, DecisionLog.table(view.decisions()))
+                        .message(18, DecisionFields.table(view.decisions()))
                         .toByteArray();
         byte[] encoded = new byte[Math.addExact(2, fields.length)];
         FieldWriter.littleEndian(encoded).put((byte) MAGIC).put((byte) VERSION).put(fields);
@@ -89,7 +89,7 @@ public final class MetadataStateCodec {
             VShardMoves vshardMoves = VShardMoveFields.readTable(from.message(15));
             CatalogHistory catalog = CatalogFields.readHistory(from.message(16));
             RegistryTable registry = RegistryFields.readTable(from.message(17));
-            DecisionLog decisions = DecisionLog.readTable(from.message(18));
+            DecisionLog decisions = DecisionFields.readTable(from.message(18));
             from.requireAllKnown();
             return new MetadataView(
                     index,

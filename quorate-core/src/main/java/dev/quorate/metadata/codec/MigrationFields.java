@@ -23,34 +23,35 @@ public final class MigrationFields {
 
     private MigrationFields() {}
 
-    static FieldWriter write(FieldWriter to, MigrationChange change) {
-        id(to, change.id());
-        return switch (change) {
-            case MigrationChange.Checkpoint e ->
-                    to.number(3, e.attempt())
-                            .number(4, e.phase().code())
-                            .bytes(5, e.payload())
-                            .number(6, e.crc32c());
-            case MigrationChange.Abort e ->
-                    to.text(3, e.reason())
-                            .sequence(
-                                    4,
-                                    e.compensations().stream()
-                                            .map(step -> compensation(step).toByteArray())
-                                            .toList());
-        };
+    static FieldWriter writeCheckpoint(FieldWriter to, MigrationChange.Checkpoint e) {
+        id(to, e.id());
+        return to.number(3, e.attempt())
+                .number(4, e.phase().code())
+                .bytes(5, e.payload())
+                .number(6, e.crc32c());
     }
 
-    static MigrationChange read(EntryKind kind, FieldReader from) {
+    static MigrationChange.Checkpoint readCheckpoint(FieldReader from) {
         UUID id = readId(from);
-        if (kind == EntryKind.MIGRATION_CHECKPOINT) {
-            int attempt = from.count(3);
-            MigrationPhase phase = phase(from, 4);
-            Bytes payload = from.bytes(5);
-            long crc32c = from.number(6);
-            return new MigrationChange.Checkpoint(
-                    id, attempt, phase, payload, crc32c, from.unknown());
-        }
+        int attempt = from.count(3);
+        MigrationPhase phase = phase(from, 4);
+        Bytes payload = from.bytes(5);
+        long crc32c = from.number(6);
+        return new MigrationChange.Checkpoint(id, attempt, phase, payload, crc32c, from.unknown());
+    }
+
+    static FieldWriter writeAbort(FieldWriter to, MigrationChange.Abort e) {
+        id(to, e.id());
+        return to.text(3, e.reason())
+                .sequence(
+                        4,
+                        e.compensations().stream()
+                                .map(step -> compensation(step).toByteArray())
+                                .toList());
+    }
+
+    static MigrationChange.Abort readAbort(FieldReader from) {
+        UUID id = readId(from);
         String reason = from.text(3);
         List<Compensation> compensations = new ArrayList<>();
         for (ByteBuffer part : from.sequence(4)) {

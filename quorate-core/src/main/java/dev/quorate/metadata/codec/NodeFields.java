@@ -2,6 +2,7 @@ package dev.quorate.metadata.codec;
 
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
+import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
@@ -11,6 +12,24 @@ import java.util.SortedMap;
 /// The fields of a node's record, in entries and in snapshots. Tags are never changed or reused.
 final class NodeFields {
     private NodeFields() {}
+
+    static FieldWriter writeAddresses(FieldWriter to, TopologyChange.ChangeAddresses e) {
+        return to.number(1, e.node().value())
+                .number(2, e.incarnation())
+                .text(3, e.linksAddress())
+                .text(4, e.clientAddress())
+                .texts(5, e.addresses());
+    }
+
+    static TopologyChange.ChangeAddresses readAddresses(FieldReader from) {
+        return new TopologyChange.ChangeAddresses(
+                from.node(1),
+                from.number(2),
+                from.text(3),
+                from.text(4),
+                from.texts(5),
+                from.unknown());
+    }
 
     static FieldWriter write(NodeInfo node) {
         return new FieldWriter()

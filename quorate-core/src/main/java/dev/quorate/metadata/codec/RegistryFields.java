@@ -6,7 +6,6 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.RegistryValue;
-import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,51 +18,50 @@ final class RegistryFields {
 
     private RegistryFields() {}
 
-    static FieldWriter write(FieldWriter to, RegistryChange change) {
-        return switch (change) {
-            case RegistryChange.Put e ->
-                    to.message(1, key(e.key()))
-                            .bytes(2, e.content())
-                            .message(3, boot(e.owner()))
-                            // ANY is -1 and ABSENT is 0, which is left out
-                            .number(4, e.expected());
-            case RegistryChange.Remove e -> to.message(1, key(e.key())).number(4, e.expected());
-            case RegistryChange.KeepSession e ->
-                    to.message(1, boot(e.boot())).number(2, e.micros());
-            case RegistryChange.EndSession e ->
-                    to.message(1, boot(e.boot())).number(2, CAUSES.indexOf(e.cause()));
-        };
+    static FieldWriter writeSessionEnd(FieldWriter to, RegistryChange.EndSession e) {
+        return to.message(1, boot(e.boot())).number(2, CAUSES.indexOf(e.cause()));
     }
 
-    static RegistryChange read(EntryKind kind, FieldReader from) {
-        return switch (kind) {
-            case REGISTRY_PUT -> {
-                RegistryKey key = readKey(from.message(1));
-                Bytes content = from.bytes(2);
-                NodeBoot owner = readBoot(from.message(3));
-                long expected = from.number(4);
-                yield new RegistryChange.Put(key, content, owner, expected, from.unknown());
-            }
-            case REGISTRY_REMOVE -> {
-                RegistryKey key = readKey(from.message(1));
-                long expected = from.number(4);
-                yield new RegistryChange.Remove(key, expected, from.unknown());
-            }
-            case SESSION_KEEP -> {
-                NodeBoot boot = requiredBoot(from);
-                long micros = from.number(2);
-                yield new RegistryChange.KeepSession(boot, micros, from.unknown());
-            }
-            case SESSION_END -> {
-                NodeBoot boot = requiredBoot(from);
-                int cause = from.count(2);
-                if (cause >= CAUSES.size()) {
-                    throw from.unknownKind("cause " + cause);
-                }
-                yield new RegistryChange.EndSession(boot, CAUSES.get(cause), from.unknown());
-            }
-            default -> throw from.malformed("not an entry about the registry: " + kind);
-        };
+    static RegistryChange.EndSession readSessionEnd(FieldReader from) {
+        NodeBoot boot = requiredBoot(from);
+        int cause = from.count(2);
+        if (cause >= CAUSES.size()) {
+            throw from.unknownKind("cause " + cause);
+        }
+        return new RegistryChange.EndSession(boot, CAUSES.get(cause), from.unknown());
+    }
+
+    static FieldWriter writePut(FieldWriter to, RegistryChange.Put e) {
+        // as expected version, ANY is -1 and ABSENT is 0, which is left out
+        return to.message(1, key(e.key()))
+                .bytes(2, e.content())
+                .message(3, boot(e.owner()))
+                .number(4, e.expected());
+    }
+
+    static RegistryChange.Put readPut(FieldReader from) {
+        return new RegistryChange.Put(
+                readKey(from.message(1)),
+                from.bytes(2),
+                readBoot(from.message(3)),
+                from.number(4),
+                from.unknown());
+    }
+
+    static FieldWriter writeRemove(FieldWriter to, RegistryChange.Remove e) {
+        return to.message(1, key(e.key())).number(4, e.expected());
+    }
+
+    static RegistryChange.Remove readRemove(FieldReader from) {
+        return new RegistryChange.Remove(readKey(from.message(1)), from.number(4), from.unknown());
+    }
+
+    static FieldWriter writeSessionKeep(FieldWriter to, RegistryChange.KeepSession e) {
+        return to.message(1, boot(e.boot())).number(2, e.micros());
+    }
+
+    static RegistryChange.KeepSession readSessionKeep(FieldReader from) {
+        return new RegistryChange.KeepSession(requiredBoot(from), from.number(2), from.unknown());
     }
 
     private static NodeBoot requiredBoot(FieldReader from) {

@@ -17,72 +17,53 @@ import java.util.List;
 final class RoutingFields {
     private RoutingFields() {}
 
-    static FieldWriter write(FieldWriter to, RoutingChange change) {
-        return switch (change) {
-            case RoutingChange.ReassignVShard e ->
-                    to.number(1, e.vshard().value())
-                            .number(2, e.group().value())
-                            .number(3, e.leaseholder().value())
-                            .number(4, e.epoch())
-                            .number(5, e.pauseMicros());
-            case RoutingChange.LeadershipTransfer e ->
-                    to.number(1, e.group().value())
-                            .number(2, e.leader().value())
-                            .number(3, e.term());
-            case RoutingChange.RemoveMember e ->
-                    to.number(1, e.group().value())
-                            .number(2, e.node().value())
-                            .number(3, e.configIndex());
-            case RoutingChange.ReportConfiguration e ->
-                    to.number(1, e.group().value())
-                            .members(2, e.voters())
-                            .members(3, e.learners())
-                            .number(4, e.configIndex())
-                            .members(5, e.outgoing());
-            case RoutingChange.ReportQuarantine e ->
-                    to.number(1, e.group().value()).members(2, List.of(e.member()));
-        };
+    static FieldWriter writeQuarantine(FieldWriter to, RoutingChange.ReportQuarantine e) {
+        return to.number(1, e.group().value()).members(2, List.of(e.member()));
     }
 
-    static RoutingChange read(EntryKind kind, FieldReader from) {
-        if (kind == EntryKind.REASSIGN_VSHARD) {
-            VShardId vshard = new VShardId(from.count(1));
-            GroupId group = new GroupId(from.number(2));
-            NodeId leaseholder = from.node(3);
-            long epoch = from.number(4);
-            long pauseMicros = from.number(5);
-            return new RoutingChange.ReassignVShard(
-                    vshard, group, leaseholder, epoch, pauseMicros, from.unknown());
+    static RoutingChange.ReportQuarantine readQuarantine(FieldReader from) {
+        GroupId group = from.group(1);
+        List<Member> members = from.members(2);
+        if (members.size() != 1) {
+            throw from.malformed("one replica is quarantined, not " + members.size());
         }
-        GroupId group = new GroupId(from.number(1));
-        return switch (kind) {
-            case LEADERSHIP_TRANSFER -> {
-                NodeId leader = from.node(2);
-                long term = from.number(3);
-                yield new RoutingChange.LeadershipTransfer(group, leader, term, from.unknown());
-            }
-            case REMOVE_MEMBER -> {
-                NodeId node = from.node(2);
-                long configIndex = from.number(3);
-                yield new RoutingChange.RemoveMember(group, node, configIndex, from.unknown());
-            }
-            case REPORT_CONFIGURATION -> {
-                List<Member> voters = from.members(2);
-                List<Member> learners = from.members(3);
-                long configIndex = from.number(4);
-                List<Member> outgoing = from.members(5);
-                yield new RoutingChange.ReportConfiguration(
-                        group, configIndex, voters, outgoing, learners, from.unknown());
-            }
-            case REPORT_QUARANTINE -> {
-                List<Member> members = from.members(2);
-                if (members.size() != 1) {
-                    throw from.malformed("one replica is quarantined, not " + members.size());
-                }
-                yield new RoutingChange.ReportQuarantine(group, members.getFirst(), from.unknown());
-            }
-            default -> throw from.malformed("not a report: " + kind);
-        };
+        return new RoutingChange.ReportQuarantine(group, members.getFirst(), from.unknown());
+    }
+
+    static FieldWriter writeReassignment(FieldWriter to, RoutingChange.ReassignVShard e) {
+        return to.number(1, e.vshard().value())
+                .number(2, e.group().value())
+                .number(3, e.leaseholder().value())
+                .number(4, e.epoch())
+                .number(5, e.pauseMicros());
+    }
+
+    static RoutingChange.ReassignVShard readReassignment(FieldReader from) {
+        return new RoutingChange.ReassignVShard(
+                from.vshard(1),
+                from.group(2),
+                from.node(3),
+                from.number(4),
+                from.number(5),
+                from.unknown());
+    }
+
+    static FieldWriter writeConfiguration(FieldWriter to, RoutingChange.ReportConfiguration e) {
+        return to.number(1, e.group().value())
+                .number(4, e.configIndex())
+                .members(2, e.voters())
+                .members(5, e.outgoing())
+                .members(3, e.learners());
+    }
+
+    static RoutingChange.ReportConfiguration readConfiguration(FieldReader from) {
+        return new RoutingChange.ReportConfiguration(
+                from.group(1),
+                from.number(4),
+                from.members(2),
+                from.members(5),
+                from.members(3),
+                from.unknown());
     }
 
     static FieldWriter table(RoutingTable routing) {

@@ -5,8 +5,6 @@ import dev.quorate.metadata.CaTrust;
 import dev.quorate.metadata.CaTrustChange;
 import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.metadata.NodeKeyChange;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,91 +16,41 @@ import org.jspecify.annotations.Nullable;
 final class SecurityFields {
     private SecurityFields() {}
 
-    static FieldWriter write(FieldWriter to, MetadataEntry.RevokeIdentity e) {
-        return to.optionalNode(1, e.node()).bytes(2, e.spkiSha256()).text(3, e.reason());
-    }
-
-    static FieldWriter write(FieldWriter to, MetadataEntry.DenyNode e) {
+    static FieldWriter writeDenial(FieldWriter to, MetadataEntry.DenyNode e) {
         return to.number(1, e.node().value())
                 .text(2, e.reason())
                 .numbers(3, e.silent().stream().mapToLong(NodeId::value).toArray())
                 .flag(4, e.care() == MetadataEntry.DenyNode.Care.FORCED);
     }
 
-    static FieldWriter write(FieldWriter to, CaTrustChange change) {
-        return switch (change) {
-            case CaTrustChange.Establish e -> certificate(to, e.certificate());
-            case CaTrustChange.Stage e -> certificate(to, e.certificate());
-            case CaTrustChange.NodeReissued e ->
-                    to.number(1, e.node().value()).bytes(2, e.caSha256());
-            case CaTrustChange.Finalize e -> to.bytes(1, e.caSha256());
-            case CaTrustChange.Abandon e -> to.bytes(1, e.caSha256());
-        };
+    static MetadataEntry.DenyNode readDenial(FieldReader from) {
+        NodeId node = from.node(1);
+        String reason = from.text(2);
+        List<NodeId> silent = new ArrayList<>();
+        for (long id : from.numbers(3)) {
+            silent.add(new NodeId(id));
+        }
+        MetadataEntry.DenyNode.Care care =
+                from.flag(4)
+                        ? MetadataEntry.DenyNode.Care.FORCED
+                        : MetadataEntry.DenyNode.Care.SAFE;
+        return new MetadataEntry.DenyNode(node, reason, silent, care, from.unknown());
     }
 
-    static FieldWriter write(FieldWriter to, NodeKeyChange change) {
-        FieldWriter node = to.number(1, change.node().value());
-        return switch (change) {
-            case NodeKeyChange.Stage e -> node.bytes(2, e.next()).bytes(3, e.current());
-            case NodeKeyChange.Confirm e -> node.bytes(2, e.next());
-            case NodeKeyChange.Abandon e -> node.bytes(2, e.next());
-        };
+    static FieldWriter writeEstablish(FieldWriter to, CaTrustChange.Establish e) {
+        return certificate(to, e.certificate());
     }
 
-    static MetadataEntry read(EntryKind kind, FieldReader from) {
-        return switch (kind) {
-            case REVOKE_IDENTITY -> {
-                NodeId node = from.optionalNode(1);
-                Bytes key = from.bytes(2);
-                String reason = from.text(3);
-                yield new MetadataEntry.RevokeIdentity(node, key, reason, from.unknown());
-            }
-            case DENY_NODE -> {
-                NodeId node = from.node(1);
-                String reason = from.text(2);
-                List<NodeId> silent = new ArrayList<>();
-                for (long id : from.numbers(3)) {
-                    silent.add(new NodeId(id));
-                }
-                MetadataEntry.DenyNode.Care care =
-                        from.flag(4)
-                                ? MetadataEntry.DenyNode.Care.FORCED
-                                : MetadataEntry.DenyNode.Care.SAFE;
-                yield new MetadataEntry.DenyNode(node, reason, silent, care, from.unknown());
-            }
-            case CA_ESTABLISH -> {
-                CaCertificate certificate = readCertificate(from);
-                yield new CaTrustChange.Establish(certificate, from.unknown());
-            }
-            case CA_STAGE -> {
-                CaCertificate certificate = readCertificate(from);
-                yield new CaTrustChange.Stage(certificate, from.unknown());
-            }
-            case CA_NODE_REISSUED -> {
-                NodeId node = from.node(1);
-                Bytes ca = from.bytes(2);
-                yield new CaTrustChange.NodeReissued(node, ca, from.unknown());
-            }
-            case CA_FINALIZE -> new CaTrustChange.Finalize(from.bytes(1), from.unknown());
-            case CA_ABANDON -> new CaTrustChange.Abandon(from.bytes(1), from.unknown());
-            case NODE_KEY_STAGE -> {
-                NodeId node = from.node(1);
-                Bytes next = from.bytes(2);
-                Bytes current = from.bytes(3);
-                yield new NodeKeyChange.Stage(node, current, next, from.unknown());
-            }
-            case NODE_KEY_CONFIRM -> {
-                NodeId node = from.node(1);
-                Bytes next = from.bytes(2);
-                yield new NodeKeyChange.Confirm(node, next, from.unknown());
-            }
-            case NODE_KEY_ABANDON -> {
-                NodeId node = from.node(1);
-                Bytes next = from.bytes(2);
-                yield new NodeKeyChange.Abandon(node, next, from.unknown());
-            }
-            default -> throw from.malformed("not an entry about authorities or keys: " + kind);
-        };
+    static CaTrustChange.Establish readEstablish(FieldReader from) {
+        return new CaTrustChange.Establish(readCertificate(from), from.unknown());
+    }
+
+    static FieldWriter writeStage(FieldWriter to, CaTrustChange.Stage e) {
+        return certificate(to, e.certificate());
+    }
+
+    static CaTrustChange.Stage readStage(FieldReader from) {
+        return new CaTrustChange.Stage(readCertificate(from), from.unknown());
     }
 
     static FieldWriter trust(CaTrust trust) {

@@ -6,7 +6,6 @@ import dev.quorate.metadata.JoinTokenState.Presenter;
 import dev.quorate.metadata.JoinTokenTransition;
 import dev.quorate.metadata.TokenStateMirror;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,45 +15,21 @@ import org.jspecify.annotations.Nullable;
 final class TokenFields {
     private TokenFields() {}
 
-    static FieldWriter write(FieldWriter to, JoinTokenTransition change) {
-        FieldWriter token = to.bytes(1, change.tokenHash());
-        return switch (change) {
-            case JoinTokenTransition.Register e -> token.number(2, e.expiresAtMicros());
-            case JoinTokenTransition.BeginInFlight e -> token.message(2, presenter(e.presenter()));
-            case JoinTokenTransition.MarkConsumed e ->
-                    token.bytes(2, e.spkiSha256()).number(3, e.node().value());
-            case JoinTokenTransition.RevertInFlight e -> token.bytes(2, e.spkiSha256());
-            case JoinTokenTransition.MarkExpired _, JoinTokenTransition.MarkAborted _ -> token;
-        };
+    static FieldWriter writeInFlight(FieldWriter to, JoinTokenTransition.BeginInFlight e) {
+        return to.bytes(1, e.tokenHash()).message(2, presenter(e.presenter()));
     }
 
-    static JoinTokenTransition read(EntryKind kind, FieldReader from) {
-        Bytes hash = from.bytes(1);
-        return switch (kind) {
-            case TOKEN_REGISTER -> {
-                long expiresAtMicros = from.number(2);
-                yield new JoinTokenTransition.Register(hash, expiresAtMicros, from.unknown());
-            }
-            case TOKEN_BEGIN_IN_FLIGHT -> {
-                Presenter presenter = readPresenter(from.message(2));
-                if (presenter == null) {
-                    throw from.malformed("the presenter of the token is missing");
-                }
-                yield new JoinTokenTransition.BeginInFlight(hash, presenter, from.unknown());
-            }
-            case TOKEN_MARK_CONSUMED -> {
-                Bytes key = from.bytes(2);
-                NodeId node = from.node(3);
-                yield new JoinTokenTransition.MarkConsumed(hash, key, node, from.unknown());
-            }
-            case TOKEN_REVERT_IN_FLIGHT -> {
-                Bytes key = from.bytes(2);
-                yield new JoinTokenTransition.RevertInFlight(hash, key, from.unknown());
-            }
-            case TOKEN_MARK_EXPIRED -> new JoinTokenTransition.MarkExpired(hash, from.unknown());
-            case TOKEN_MARK_ABORTED -> new JoinTokenTransition.MarkAborted(hash, from.unknown());
-            default -> throw from.malformed("not a step of a join token: " + kind);
-        };
+    static JoinTokenTransition.BeginInFlight readInFlight(FieldReader from) {
+        return new JoinTokenTransition.BeginInFlight(
+                from.bytes(1), requiredPresenter(from, 2), from.unknown());
+    }
+
+    private static Presenter requiredPresenter(FieldReader from, int tag) {
+        Presenter presenter = readPresenter(from.message(tag));
+        if (presenter == null) {
+            throw from.malformed("the presenter of the token is missing");
+        }
+        return presenter;
     }
 
     static FieldWriter tokens(TokenStateMirror mirror) {

@@ -1,6 +1,5 @@
 package dev.quorate.metadata.codec;
 
-import dev.quorate.metadata.GroupMerge;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.types.GroupId;
@@ -14,49 +13,16 @@ import java.util.stream.LongStream;
 final class VShardMoveFields {
     private VShardMoveFields() {}
 
-    static FieldWriter write(FieldWriter to, VShardMove change) {
-        FieldWriter vshard = to.number(1, change.vshard().value());
-        return switch (change) {
-            case VShardMove.Prepare e ->
-                    vshard.number(2, e.source().value())
-                            .number(3, e.target().value())
-                            .number(4, e.pauseBudgetMicros());
-            case VShardMove.Cancel e -> vshard.number(2, e.epoch());
-            case VShardMove.Cancelled e -> vshard.number(2, e.epoch());
-            case VShardMove.Abandoned e -> vshard.number(2, e.epoch());
-        };
+    static FieldWriter writePrepare(FieldWriter to, VShardMove.Prepare e) {
+        return to.number(1, e.vshard().value())
+                .number(2, e.source().value())
+                .number(3, e.target().value())
+                .number(4, e.pauseBudgetMicros());
     }
 
-    static VShardMove read(EntryKind kind, FieldReader from) {
-        VShardId vshard = new VShardId(from.count(1));
-        if (kind == EntryKind.VSHARD_MOVE_PREPARE) {
-            GroupId source = new GroupId(from.number(2));
-            GroupId target = new GroupId(from.number(3));
-            long pauseBudgetMicros = from.number(4);
-            return new VShardMove.Prepare(
-                    vshard, source, target, pauseBudgetMicros, from.unknown());
-        }
-        long epoch = from.number(2);
-        if (kind == EntryKind.VSHARD_MOVE_ABANDONED) {
-            return new VShardMove.Abandoned(vshard, epoch, from.unknown());
-        }
-        return kind == EntryKind.VSHARD_MOVE_CANCEL
-                ? new VShardMove.Cancel(vshard, epoch, from.unknown())
-                : new VShardMove.Cancelled(vshard, epoch, from.unknown());
-    }
-
-    static FieldWriter write(FieldWriter to, GroupMerge change) {
-        FieldWriter group = to.number(1, change.group().value());
-        return change instanceof GroupMerge.Begin e ? group.number(2, e.into().value()) : group;
-    }
-
-    static GroupMerge readMerge(EntryKind kind, FieldReader from) {
-        GroupId group = new GroupId(from.number(1));
-        if (kind == EntryKind.GROUP_MERGE_COMPLETE) {
-            return new GroupMerge.Complete(group, from.unknown());
-        }
-        GroupId into = new GroupId(from.number(2));
-        return new GroupMerge.Begin(group, into, from.unknown());
+    static VShardMove.Prepare readPrepare(FieldReader from) {
+        return new VShardMove.Prepare(
+                from.vshard(1), from.group(2), from.group(3), from.number(4), from.unknown());
     }
 
     private static List<byte[]> rows(List<VShardMoves.Row> moves) {

@@ -19,7 +19,6 @@ import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.GroupMerge;
 import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.JoinTokenTransition;
-import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
@@ -188,7 +187,7 @@ public final class MetadataDraft {
             case MetadataEntry.DenyNode deny -> IdentityRules.deny(this, deny);
             case MetadataEntry.SetClusterSetting setting -> set(setting.key(), setting.value());
             case MetadataEntry.DropUnusedSettings _ -> {
-                settings = Leftovers.dropSettings(this, settings);
+                settings = SettingRules.dropUnused(this, settings);
                 yield APPLIED;
             }
             case MetadataEntry.SetPlacement placement -> RoutingRules.place(this, placement);

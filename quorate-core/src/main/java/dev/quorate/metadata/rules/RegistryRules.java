@@ -79,7 +79,10 @@ public final class RegistryRules {
                     MetadataOutcome.Code.INVALID,
                     "a value has at most " + RegistryValue.BYTES_MAX + " bytes");
         }
-        long created = known == null ? IssuedNumbers.token(draft) : known.createdIndex();
+        long created =
+                known == null
+                        ? IssuedNumbers.token(draft.index, draft.version, draft.settings)
+                        : known.createdIndex();
         RegistryValue next =
                 new RegistryValue(put.key(), put.content(), owner, created, draft.index);
         if (draft.registry.isFull(next)) {

@@ -2,21 +2,33 @@ package dev.quorate.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.LineMap;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreeScanner;
+import com.sun.source.util.Trees;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 /// Checks the rules for source files that the compiler does not check.
 class TidyTest {
     private static final int FILE_LINES_MAX = 800;
+    private static final int METHOD_LINES_MAX = 70;
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /// Split, so that this file does not contain them.
@@ -60,6 +72,47 @@ class TidyTest {
         }
         assertThat(files).hasSizeGreaterThan(100);
         assertThat(violations).isEmpty();
+    }
+
+    /// Parses the sources without compiling them. A method is counted from its first annotation or
+    /// modifier.
+    @Test
+    void methodsOfMainCodeAreShort() throws IOException {
+        List<Path> main =
+                javaFiles().stream()
+                        .filter(file -> file.toString().contains("/src/main/"))
+                        .filter(file -> !file.endsWith("module-info.java"))
+                        .toList();
+        Map<String, Long> lengths = new TreeMap<>();
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            var sources = files.getJavaFileObjectsFromPaths(main);
+            var task =
+                    (JavacTask)
+                            compiler.getTask(
+                                    null, files, null, List.of("-proc:none"), null, sources);
+            SourcePositions positions = Trees.instance(task).getSourcePositions();
+            for (CompilationUnitTree unit : task.parse()) {
+                measureMethods(unit, positions, lengths);
+            }
+        }
+        assertThat(lengths).hasSizeGreaterThan(1000);
+        lengths.values().removeIf(lines -> lines <= METHOD_LINES_MAX);
+        assertThat(lengths).as("methods of more than %d lines", METHOD_LINES_MAX).isEmpty();
+    }
+
+    private static void measureMethods(
+            CompilationUnitTree unit, SourcePositions positions, Map<String, Long> lengths) {
+        new TreeScanner<Void, Void>() {
+            @Override
+            public Void visitMethod(MethodTree method, Void unused) {
+                LineMap lines = unit.getLineMap();
+                long first = lines.getLineNumber(positions.getStartPosition(unit, method));
+                long last = lines.getLineNumber(positions.getEndPosition(unit, method));
+                lengths.put(unit.getSourceFile().getName() + ":" + first, last - first + 1);
+                return null;
+            }
+        }.scan(unit, null);
     }
 
     @Test

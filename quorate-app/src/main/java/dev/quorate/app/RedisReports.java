@@ -155,13 +155,17 @@ record RedisReports(@Nullable RedisListener listener, @Nullable TraceExporter tr
                         Kind.GAUGE,
                         "Memory reserved for requests and answers of Redis clients.",
                         KvCounters::heldBytes),
-                new Metric(
-                        "quorate_trace_spans_total",
-                        Kind.COUNTER,
-                        List.of("result"),
-                        "Spans of traced commands: exported to the collector, or dropped"
-                                + " because it was slow or did not accept them.",
-                        _ -> spans()));
+                spanMetric());
+    }
+
+    private Metric spanMetric() {
+        return new Metric(
+                "quorate_trace_spans_total",
+                Kind.COUNTER,
+                List.of("result"),
+                "Spans of traced commands: exported to the collector, or dropped"
+                        + " because it was slow or did not accept them.",
+                _ -> spans());
     }
 
     private Metric redis(String name, Kind kind, String help, ToDoubleFunction<KvCounters> value) {

@@ -220,14 +220,7 @@ public final class NodeCore {
     private void take(NodeInput input) {
         switch (input) {
             case NodeInput.Received(NodeId from, PeerMessage message) -> received(from, message);
-            case NodeInput.LinkChanged(NodeId peer, boolean up) -> {
-                if (up) {
-                    requests.linkUp(peer);
-                } else {
-                    hints.forget(peer);
-                    requests.linkDown(peer);
-                }
-            }
+            case NodeInput.LinkChanged(NodeId peer, boolean up) -> linkChanged(peer, up);
             case NodeInput.Write write -> accept(null, write.requestId(), Content.of(write));
             case NodeInput.SessionWrite write -> accept(null, write.requestId(), Content.of(write));
             case NodeInput.Read read -> accept(null, read.requestId(), Content.of(read));
@@ -283,15 +276,26 @@ public final class NodeCore {
                 failed = "the journal has failed: " + cause;
                 requests.close(failed);
             }
-            case NodeInput.Wakeup() -> {
-                requests.sweep();
-                clocks.ask(view(), registry.all());
-                hints.announce(view(), registry.all());
-                registry.wakeup();
-                checker.wakeup();
-                memory.enforce(registry);
-            }
+            case NodeInput.Wakeup() -> runTimers();
         }
+    }
+
+    private void linkChanged(NodeId peer, boolean up) {
+        if (up) {
+            requests.linkUp(peer);
+        } else {
+            hints.forget(peer);
+            requests.linkDown(peer);
+        }
+    }
+
+    private void runTimers() {
+        requests.sweep();
+        clocks.ask(view(), registry.all());
+        hints.announce(view(), registry.all());
+        registry.wakeup();
+        checker.wakeup();
+        memory.enforce(registry);
     }
 
     /// Ends a turn: emits the effects of its inputs, within the lanes' credits.

@@ -110,6 +110,10 @@ public final class PeerCodec {
         }
         target.order(ByteOrder.LITTLE_ENDIAN);
         target.putInt(length).put((byte) type.number()).put((byte) flags(message));
+        putBody(message, target);
+    }
+
+    private static void putBody(PeerMessage message, ByteBuffer target) {
         switch (message) {
             case Raft(GroupId group, ReplicaId from, ReplicaId to, RaftMessage content) -> {
                 target.putLong(group.value()).putLong(from.value()).putLong(to.value());

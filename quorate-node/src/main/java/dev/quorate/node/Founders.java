@@ -113,20 +113,7 @@ public final class Founders {
             throw new IllegalArgumentException(
                     "a cluster of several founders needs a links address for each");
         }
-        Set<String> addresses = new HashSet<>();
-        for (Founder founder : plan.founders()) {
-            if (!founder.links().isEmpty() && !addresses.add(announced(founder))) {
-                throw new IllegalArgumentException(
-                        "two founders have the links address " + announced(founder));
-            }
-            if (plan.founders().size() > 1 && !Addresses.canBeCalled(announced(founder))) {
-                throw new IllegalArgumentException(
-                        "the links address "
-                                + founder.links()
-                                + " is not reachable for the other founders: use an address of the"
-                                + " node, or set links.announce");
-            }
-        }
+        requireUsableAddresses(plan);
         List<NodeInfo> nodes = new ArrayList<>();
         List<Papers> papers = new ArrayList<>();
         ClusterCa authority = linked ? authority(plan.authority(), cluster) : null;
@@ -179,6 +166,23 @@ public final class Founders {
                 Files.deleteIfExists(file);
             }
             throw failure;
+        }
+    }
+
+    private static void requireUsableAddresses(Plan plan) {
+        Set<String> addresses = new HashSet<>();
+        for (Founder founder : plan.founders()) {
+            if (!founder.links().isEmpty() && !addresses.add(announced(founder))) {
+                throw new IllegalArgumentException(
+                        "two founders have the links address " + announced(founder));
+            }
+            if (plan.founders().size() > 1 && !Addresses.canBeCalled(announced(founder))) {
+                throw new IllegalArgumentException(
+                        "the links address "
+                                + founder.links()
+                                + " is not reachable for the other founders: use an address of the"
+                                + " node, or set links.announce");
+            }
         }
     }
 

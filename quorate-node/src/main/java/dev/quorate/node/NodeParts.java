@@ -1,9 +1,6 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.check.CheckTable;
-import dev.quorate.check.Mismatch;
-import dev.quorate.core.GroupStatus;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect.ForJournal;
 import dev.quorate.core.NodeEffect.ForMetadata;
@@ -13,7 +10,6 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.node.NodeStatus.Counts;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Appliers;
 import dev.quorate.node.directory.ClusterCatalog;
@@ -38,7 +34,6 @@ import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.OpenJournal;
 import dev.quorate.node.runtime.PeerOutbox;
 import dev.quorate.node.runtime.Reactor;
-import dev.quorate.node.runtime.ReactorCounters;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.TraceLog;
 import dev.quorate.node.runtime.TurnThread;
@@ -59,17 +54,13 @@ import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
 import dev.quorate.transport.Links;
-import dev.quorate.types.GroupId;
-import dev.quorate.types.Member;
-import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,6 +98,7 @@ final class NodeParts {
     private final ServiceUpgrade serviceUpgrade;
     private final @Nullable ClusterSecurity security;
     private final Subsystems subsystems;
+    private final StatusReporter reporter;
     private volatile boolean started;
     private final Duration drain;
     private final NodeDirectory directory;
@@ -124,12 +116,7 @@ final class NodeParts {
         adapter = new LinkAdapter(mailbox, traces, start.network().offered());
         Begun begun = start.begin(opened.journal());
         catalog = begun.catalog();
-        health.move(
-                switch (begun.way()) {
-                    case FOUNDS -> new Lifecycle.Bootstrapping();
-                    case RETURNS -> new Lifecycle.Restarting();
-                    case JOINS -> new Lifecycle.Joining(1);
-                });
+        health.move(firstState(begun));
         view = new ViewTracker(catalog.cluster(), catalog.self());
         port = new MetadataPort(view);
         appliers = new Appliers(port, System::nanoTime);
@@ -138,20 +125,72 @@ final class NodeParts {
         core.commandVersions(factory::versionOf);
 
         journalForces = opened.forces();
-        journal =
-                new JournalWorker(
-                        opened.journal(),
-                        begun.hosted(),
-                        mailbox,
-                        LaneLogger.of(JournalWorker.class));
+        var journalLog = LaneLogger.of(JournalWorker.class);
+        journal = new JournalWorker(opened.journal(), begun.hosted(), mailbox, journalLog);
         Lane<List<ForJournal>> journalLane = Lane.start("quorate-journal", journal, opened::close);
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
+        Snapshots snapshots = startSnapshots(start, begun, transfer);
+        machines = startMachines(start, begun, factory, snapshots);
+        Lane<ForMetadata> metadataLane = startMetadata(snapshots);
+        PeerBook peers = new PeerBook(catalog, start.directory(), port);
+        register("peers", peers::close, peers::trouble);
+        links = startLinks(start, peers, transfer);
+        liveness = liveness();
+        adapter.deliverGossipTo(liveness);
+        register("liveness", this::endLiveness, liveness::trouble, "links");
+        Reactor.Parts parts =
+                reactorParts(journalLane, metadataLane, snapshots, peers, registration);
+        reactor = Reactor.start(core, parts, links.sharedLoop());
+        register(
+                "reactor",
+                this::stopReactor,
+                "journal",
+                "machines",
+                "metadata",
+                "transfers",
+                "links");
+        startGossip();
+        peers.start(links);
+        gateway =
+                new RequestGateway(
+                        reactor, catalog.bootEpoch() << BOOT_EPOCH_SHIFT, health::whyClosed);
+        port.open(gateway);
+        membership = new Membership(port, view::view);
+        security = start.security(catalog, peers, port);
+        if (security != null) {
+            register("identity", security::close, "reactor", "links", "peers");
+        }
+        registration.start();
+        register("registration", registration::close, registration::trouble, "reactor");
+        serviceUpgrade = startServiceUpgrade(factory);
+        // an applier may itself wait for the node to be ready
+        register(
+                "appliers",
+                appliers::close,
+                () -> health.ready().isDone() ? appliers.trouble() : "",
+                "reactor");
+        reporter = reporter();
+        started = true;
+    }
+
+    private static Lifecycle firstState(Begun begun) {
+        return switch (begun.way()) {
+            case FOUNDS -> new Lifecycle.Bootstrapping();
+            case RETURNS -> new Lifecycle.Restarting();
+            case JOINS -> new Lifecycle.Joining(1);
+        };
+    }
+
+    private Snapshots startSnapshots(NodeStart start, Begun begun, SnapshotTransfer transfer) {
         OpenSnapshots store = start.openSnapshots(begun);
-        subsystems.started(
-                Subsystem.of("snapshots", List.of(), STOP_WAIT, store::close)
-                        .troubledBy(store::trouble));
+        register("snapshots", store::close, store::trouble);
         Snapshots snapshots = Snapshots.start(catalog.self(), store.store(), transfer, mailbox);
         register("transfers", snapshots::close, "snapshots");
+        return snapshots;
+    }
+
+    private ApplyLanes startMachines(
+            NodeStart start, Begun begun, StateMachineFactory factory, Snapshots snapshots) {
         SavedStates states = start.openStates(begun);
         ReplacedStateFiles replaced = new ReplacedStateFiles(directory);
         subsystems.started(
@@ -165,68 +204,73 @@ final class NodeParts {
                                 })
                         // the node must become ready, so that a command can remove the cause
                         .troubledBy(() -> health.ready().isDone() ? states.files().trouble() : ""));
-        machines = start.machines(begun, factory, snapshots, states.files(), replaced, mailbox);
-        subsystems.started(
-                Subsystem.of("machines", List.of("transfers", "states"), STOP_WAIT, machines::close)
-                        .troubledBy(machines::trouble));
+        ApplyLanes lanes =
+                start.machines(begun, factory, snapshots, states.files(), replaced, mailbox);
+        register("machines", lanes::close, lanes::trouble, "transfers", "states");
+        return lanes;
+    }
+
+    private Lane<ForMetadata> startMetadata(Snapshots snapshots) {
         MetadataWorker metadata =
                 new MetadataWorker(
-                        start.directory().metadata(),
+                        directory.metadata(),
                         snapshots,
                         mailbox,
                         LaneLogger.of(MetadataWorker.class));
         Lane<ForMetadata> metadataLane = Lane.start("quorate-metadata", metadata, () -> {});
-        subsystems.started(
-                Subsystem.of("metadata", List.of("transfers"), STOP_WAIT, metadataLane::close)
-                        .troubledBy(metadata::trouble));
-        PeerBook peers = new PeerBook(catalog, start.directory(), port);
-        subsystems.started(
-                Subsystem.of("peers", List.of(), STOP_WAIT, peers::close)
-                        .troubledBy(peers::trouble));
-        links = start.links(catalog, peers, adapter);
-        adapter.sendRefusalsOn(links);
+        register("metadata", metadataLane::close, metadata::trouble, "transfers");
+        return metadataLane;
+    }
+
+    private Links startLinks(NodeStart start, PeerBook peers, SnapshotTransfer transfer) {
+        Links opened = start.links(catalog, peers, adapter);
+        adapter.sendRefusalsOn(opened);
         if (transfer instanceof BulkTransfer bulk) {
-            bulk.attach(links.bulk());
+            bulk.attach(opened.bulk());
         }
-        register("links", links::close, "peers");
+        register("links", opened::close, "peers");
         start.announceAddress(catalog, adapter, peers);
-        liveness = liveness();
-        adapter.deliverGossipTo(liveness);
-        subsystems.started(
-                Subsystem.of("liveness", List.of("links"), STOP_WAIT, this::endLiveness)
-                        .troubledBy(liveness::trouble));
-        reactor =
-                Reactor.start(
-                        core,
-                        new Reactor.Parts(
-                                turns,
-                                mailbox,
-                                journalLane,
-                                machines,
-                                metadataLane,
-                                snapshots,
-                                new PeerOutbox(links),
-                                view,
-                                traces,
-                                after -> {
-                                    peers.update(after);
-                                    port.update(after);
-                                    registration.update(after);
-                                    liveness.members(members(after));
-                                },
-                                appliers::advance,
-                                this::updateHealth,
-                                this::dismissed,
-                                health::failed),
-                        links.sharedLoop());
-        register(
-                "reactor",
-                () -> reactor.close(GRACE),
-                "journal",
-                "machines",
-                "metadata",
-                "transfers",
-                "links");
+        return opened;
+    }
+
+    private Reactor.Parts reactorParts(
+            Lane<List<ForJournal>> journalLane,
+            Lane<ForMetadata> metadataLane,
+            Snapshots snapshots,
+            PeerBook peers,
+            NodeRegistration registration) {
+        return new Reactor.Parts(
+                turns,
+                mailbox,
+                journalLane,
+                machines,
+                metadataLane,
+                snapshots,
+                new PeerOutbox(links),
+                view,
+                traces,
+                after -> {
+                    peers.update(after);
+                    port.update(after);
+                    registration.update(after);
+                    liveness.members(members(after));
+                },
+                appliers::advance,
+                this::updateHealth,
+                this::dismissed,
+                health::failed);
+    }
+
+    private StatusReporter reporter() {
+        return new StatusReporter(
+                catalog, startedNanos, view, port, reactor, journal, adapter, traces, subsystems);
+    }
+
+    private void stopReactor() {
+        reactor.close(GRACE);
+    }
+
+    private void startGossip() {
         LinkDatagrams datagrams = new LinkDatagrams(links);
         liveness.start((to, datagram) -> {
             // other nodes must not take this one for alive while it serves nothing
@@ -234,34 +278,12 @@ final class NodeParts {
                 datagrams.send(to, datagram);
             }
         });
-        peers.start(links);
-        gateway =
-                new RequestGateway(
-                        reactor, catalog.bootEpoch() << BOOT_EPOCH_SHIFT, health::whyClosed);
-        port.open(gateway);
-        membership = new Membership(port, view::view);
-        security = start.security(catalog, peers, port);
-        if (security != null) {
-            register("identity", security::close, "reactor", "links", "peers");
-        }
-        registration.start();
-        subsystems.started(
-                Subsystem.of("registration", List.of("reactor"), STOP_WAIT, registration::close)
-                        .troubledBy(registration::trouble));
-        serviceUpgrade = startServiceUpgrade(factory);
-        // an applier may itself wait for the node to be ready
-        subsystems.started(
-                Subsystem.of("appliers", List.of("reactor"), STOP_WAIT, appliers::close)
-                        .troubledBy(() -> health.ready().isDone() ? appliers.trouble() : ""));
-        started = true;
     }
 
     private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {
         ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory);
         upgrade.start();
-        subsystems.started(
-                Subsystem.of("services", List.of("reactor"), STOP_WAIT, upgrade::close)
-                        .troubledBy(upgrade::trouble));
+        register("services", upgrade::close, upgrade::trouble, "reactor");
         return upgrade;
     }
 
@@ -271,6 +293,10 @@ final class NodeParts {
 
     private void register(String name, Runnable stop, String... needs) {
         subsystems.started(Subsystem.of(name, List.of(needs), STOP_WAIT, stop));
+    }
+
+    private void register(String name, Runnable stop, Supplier<String> trouble, String... needs) {
+        subsystems.started(Subsystem.of(name, List.of(needs), STOP_WAIT, stop).troubledBy(trouble));
     }
 
     private void endLiveness() {
@@ -454,7 +480,7 @@ final class NodeParts {
                     case ENOUGH -> view.trouble();
                 };
         if (trouble.isEmpty() && started) {
-            trouble = replicaTrouble();
+            trouble = reporter.replicaTrouble();
         }
         if (trouble.isEmpty() && running != null) {
             trouble = running.trouble();
@@ -463,78 +489,8 @@ final class NodeParts {
                 trouble.isEmpty() ? subsystems.trouble() : trouble, view.view().nodes().size());
     }
 
-    /// The number of this node's replicas that make no progress, and the first of them; empty if
-    /// there are none.
-    private String replicaTrouble() {
-        List<GroupStatus> troubled =
-                reactor.groups().stream().filter(group -> group.trouble() != null).toList();
-        return troubled.isEmpty()
-                ? ""
-                : "%d groups have a problem on this node, first %s: %s"
-                        .formatted(
-                                troubled.size(),
-                                troubled.getFirst().group(),
-                                troubled.getFirst().trouble());
-    }
-
     NodeStatus status() {
-        ClusterView seen = view.view();
-        return new NodeStatus(
-                catalog.cluster(),
-                catalog.self(),
-                catalog.bootEpoch(),
-                lifecycle(),
-                Duration.ofNanos(System.nanoTime() - startedNanos),
-                groups(),
-                linksTo(seen),
-                counts(),
-                traces.events(),
-                traces.refusals(),
-                subsystems.states().stream()
-                        .map(state -> new NodeStatus.Part(state.name(), state.trouble()))
-                        .toList());
-    }
-
-    private List<NodeStatus.Group> groups() {
-        List<NodeStatus.Group> groups = new ArrayList<>();
-        for (GroupStatus group : reactor.groups()) {
-            String role = group.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
-            groups.add(
-                    new NodeStatus.Group(
-                            group.group(),
-                            role,
-                            group.term(),
-                            group.leader(),
-                            nodes(group.configuration().voters()),
-                            nodes(group.configuration().outgoing()),
-                            nodes(group.configuration().learners()),
-                            group.compacted().index() + 1,
-                            group.last().index(),
-                            group.commitIndex(),
-                            group.appliedIndex(),
-                            group.trouble() == null ? mismatch(group.group()) : group.trouble()));
-        }
-        return groups;
-    }
-
-    /// How the replicas of a group differ; empty if they are not known to.
-    private String mismatch(GroupId group) {
-        List<Mismatch> found = new CheckTable(port.view()).record(group).mismatches();
-        return found.isEmpty() ? "" : Mismatch.message(group, found);
-    }
-
-    private static List<NodeId> nodes(List<Member> members) {
-        return members.stream().map(Member::node).toList();
-    }
-
-    private List<NodeStatus.Link> linksTo(ClusterView seen) {
-        List<NodeStatus.Link> peers = new ArrayList<>();
-        for (ClusterView.Node node : seen.nodes()) {
-            if (!node.id().equals(catalog.self())) {
-                peers.add(new NodeStatus.Link(node.id(), node.links(), node.linkUp()));
-            }
-        }
-        return peers;
+        return reporter.status(lifecycle());
     }
 
     /// Why no group can give vShards away; empty if they may.
@@ -556,22 +512,5 @@ final class NodeParts {
             case READ -> reactor.durations().reads();
             case FSYNC -> journalForces;
         };
-    }
-
-    private Counts counts() {
-        ReactorCounters.Snapshot counted = reactor.counters();
-        return new Counts(
-                counted.turns(),
-                counted.inputs(),
-                counted.applied(),
-                counted.rejected(),
-                counted.unknown(),
-                counted.pending(),
-                journal.commits(),
-                counted.sent(),
-                counted.unsent(),
-                adapter.received(),
-                adapter.dropped(),
-                adapter.malformed());
     }
 }

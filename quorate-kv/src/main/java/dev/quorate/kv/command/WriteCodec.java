@@ -136,17 +136,8 @@ public final class WriteCodec {
                     out.u8(HASH_INCREMENT).bytes(key).bytes(name).i64(delta);
             case KvWrite.Batch(List<KvWrite> writes) ->
                     out.u8(BATCH).list(writes.stream().map(WriteCodec::encode).toList());
-            case KvWrite.Transaction(List<Watched> watched, List<Step> steps) -> {
-                out.u8(TRANSACTION).i32(watched.size());
-                watched.forEach(seen -> out.list(seen.keys()).bytes(seen.fingerprint()));
-                out.i32(steps.size());
-                for (Step step : steps) {
-                    switch (step) {
-                        case Step.Change(KvWrite change) -> out.u8(1).bytes(encode(change));
-                        case Step.Ask(KvQuery query) -> out.u8(2).bytes(QueryCodec.encode(query));
-                    }
-                }
-            }
+            case KvWrite.Transaction(List<Watched> watched, List<Step> steps) ->
+                    transaction(watched, steps, out);
             case KvWrite.Call(DataCall call) -> call.write(out.u8(CALL));
             case KvWrite.RunScript(ScriptCall call) ->
                     call.write(
@@ -155,6 +146,18 @@ public final class WriteCodec {
                     out.u8(CLEAR).bytes(vshards.bits()).bytes(from).i32(max);
         }
         return out.finish();
+    }
+
+    private static void transaction(List<Watched> watched, List<Step> steps, BytesWriter out) {
+        out.u8(TRANSACTION).i32(watched.size());
+        watched.forEach(seen -> out.list(seen.keys()).bytes(seen.fingerprint()));
+        out.i32(steps.size());
+        for (Step step : steps) {
+            switch (step) {
+                case Step.Change(KvWrite change) -> out.u8(1).bytes(encode(change));
+                case Step.Ask(KvQuery query) -> out.u8(2).bytes(QueryCodec.encode(query));
+            }
+        }
     }
 
     /// Lowest cluster version that has the encoding of a write, or [#UNKNOWN] if this build does

@@ -40,17 +40,12 @@ public final class Keyspace {
     private final FieldChanges fields;
     private final Work work = new Work();
     private final CollectionStamps stamps = new CollectionStamps();
-    private final ReceivedShards received = new ReceivedShards();
+    private final ExpiryIndex expiries;
     private WriteSet pending = new WriteSet();
     private Status status;
     private Semantics semantics = Semantics.LATEST;
     private long lastWrite;
     private long writtenBytes;
-
-    /// Lower bound of the first expiry; may be too low while `inexact`.
-    private long firstExpiryMicros;
-
-    private boolean inexact;
 
     /// Whether a vShard is being loaded or removed.
     private boolean isMoving;
@@ -80,8 +75,8 @@ public final class Keyspace {
         this.rows = rows;
         this.fields = new FieldChanges(engine);
         this.status = storedStatus();
-        this.firstExpiryMicros = seekExpiry(0);
-        received.begin(remembered(), firstExpiryMicros);
+        this.expiries = new ExpiryIndex(engine, rows);
+        expiries.load(remembered());
         findRemains();
     }
 
@@ -130,7 +125,7 @@ public final class Keyspace {
 
     /// Log time of the first expiry, or [Cell#NEVER]. Exact between batches.
     public long firstExpiryMicros() {
-        return firstExpiryMicros;
+        return expiries.firstMicros();
     }
 
     /// Number of the engine's write that contained the last batch.
@@ -156,12 +151,8 @@ public final class Keyspace {
             status = new Status(status.index(), status.stampMicros(), status.keys() + 1);
         }
         if (old == null || old.expiryMicros() != cell.expiryMicros()) {
-            dropExpiry(key, old);
-            if (cell.expires()) {
-                pending.put(rows.expiry(cell.expiryMicros(), key), Bytes.EMPTY);
-                firstExpiryMicros =
-                        Math.min(firstExpiryMicros, received.stored(key, cell.expiryMicros()));
-            }
+            expiries.remove(key, old, pending);
+            expiries.add(key, cell, pending);
         }
         if (!isMoving
                 && old != null
@@ -239,7 +230,7 @@ public final class Keyspace {
     /// of earlier entries of the batch, and the removal of expired keys, remain.
     public Reply atomically(Supplier<Reply> write) {
         Status statusBefore = status;
-        long expiryBefore = firstExpiryMicros;
+        long expiryBefore = expiries.firstMicros();
         boolean hadRemains = hasRemains;
         KeyChanges.Position position = changes.position();
         pending.setSavepoint();
@@ -249,7 +240,7 @@ public final class Keyspace {
             pending.rollBack().forEach(this::reread);
             changes.rollBack(position);
             status = statusBefore;
-            firstExpiryMicros = expiryBefore;
+            expiries.rollBack(expiryBefore);
             hasRemains = hadRemains;
             throw limit;
         } finally {
@@ -293,7 +284,7 @@ public final class Keyspace {
         if (old == null) {
             return;
         }
-        dropExpiry(key, old);
+        expiries.remove(key, old, pending);
         if (old.isCollection() && !isMoving && !keepsElements) {
             leaveFields(key, old);
         }
@@ -471,33 +462,20 @@ public final class Keyspace {
     /// Removes at most `max` keys that have expired by `micros`, earliest first; none of a vShard
     /// that is being received.
     public void sweep(long micros, int max) {
-        if (firstExpiryMicros > micros) {
+        if (expiries.firstMicros() > micros) {
             return;
         }
         // the scan does not include unwritten changes
         write();
-        if (firstExpiryMicros > micros) {
+        if (expiries.firstMicros() > micros) {
             return;
         }
-        List<Bytes> due = expired(micros, max);
-        due.stream().limit(max).map(Rows::keyOf).forEach(this::remove);
-        firstExpiryMicros = due.size() > max ? Rows.expiryOf(due.get(max)) : seekExpiry(micros + 1);
-        inexact = false;
+        expiries.sweep(micros, max, this::remove);
     }
 
     /// The first written expiry rows that [#sweep] would handle; one more than `max` at most.
     public List<Bytes> expired(long micros, int max) {
-        List<Bytes> due = new ArrayList<>();
-        engine.scan(
-                rows.expiryFrom(firstExpiryMicros),
-                rows.expiryFrom(micros + 1),
-                (row, _) -> {
-                    if (!received.contains(Rows.keyOf(row))) {
-                        due.add(row);
-                    }
-                    return due.size() <= max;
-                });
-        return due;
+        return expiries.due(micros, max);
     }
 
     /// Stores a result that a client may request again.
@@ -535,9 +513,7 @@ public final class Keyspace {
 
     /// An entry has replaced results, perhaps those that say which vShards are being received.
     public void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
-        long expiryMicros = received.replaced(obsolete, next, firstExpiryMicros);
-        inexact |= expiryMicros < firstExpiryMicros;
-        firstExpiryMicros = Math.min(firstExpiryMicros, expiryMicros);
+        expiries.replaced(obsolete, next);
     }
 
     /// Sets the last entry whose effects are complete.
@@ -561,10 +537,7 @@ public final class Keyspace {
         pending = new WriteSet();
         changed.clear();
         fields.clear();
-        if (inexact) {
-            firstExpiryMicros = seekExpiry(firstExpiryMicros);
-            inexact = false;
-        }
+        expiries.written();
     }
 
     /// Discards all unwritten changes.
@@ -574,9 +547,7 @@ public final class Keyspace {
         changed.clear();
         fields.clear();
         status = storedStatus();
-        firstExpiryMicros = seekExpiry(0);
-        received.begin(remembered(), firstExpiryMicros);
-        inexact = false;
+        expiries.load(remembered());
         stamps.undo();
         entryMicros = 0;
         findRemains();
@@ -594,26 +565,5 @@ public final class Keyspace {
         }
         Bytes row = engine.get(rows.data(key));
         return row == null ? null : Cell.decode(row);
-    }
-
-    private void dropExpiry(Bytes key, @Nullable Cell old) {
-        if (old != null && old.expires()) {
-            pending.remove(rows.expiry(old.expiryMicros(), key));
-            inexact |= old.expiryMicros() == firstExpiryMicros;
-        }
-    }
-
-    /// Finds the first expiry from `fromMicros` on. Scanning from the start would be slow: removed
-    /// rows remain there until they are compacted.
-    private long seekExpiry(long fromMicros) {
-        long[] first = {Cell.NEVER};
-        engine.scan(
-                rows.expiryFrom(fromMicros),
-                rows.expiryEnd(),
-                (row, _) -> {
-                    first[0] = Rows.expiryOf(row);
-                    return false;
-                });
-        return first[0];
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.app.cluster.CommandFailure;
@@ -94,7 +95,7 @@ public final class ClassCacheBuilder {
 
     private static boolean isReady(AdminClient client, DevLayout.Node node) {
         try {
-            return client.status(new AdminEndpoint(node.admin(), null)).ready();
+            return client.call(new AdminEndpoint(node.admin(), null), AdminApi.STATUS).ready();
         } catch (IOException notYet) {
             return false;
         }

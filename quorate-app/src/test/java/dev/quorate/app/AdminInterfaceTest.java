@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.MergeTarget;
+import dev.quorate.admin.http.AdminRequests.NodeLabels;
+import dev.quorate.admin.http.AdminRequests.PlanShifts;
+import dev.quorate.admin.http.AdminRequests.RebalanceMode;
+import dev.quorate.admin.http.AdminRequests.UpgradeMode;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.PlanDocument;
@@ -100,22 +106,27 @@ class AdminInterfaceTest {
     void anUpgradeIsFinalizedOnRequest() throws Exception {
         await().atMost(Duration.ofMinutes(1))
                 .until(() ->
-                        client.upgrade(endpoint).version() == client.upgrade(endpoint).reachable());
-        int version = client.upgrade(endpoint).version();
-        assertThat(client.upgrade(endpoint).nodes())
+                        client.call(endpoint, AdminApi.UPGRADE).version()
+                                == client.call(endpoint, AdminApi.UPGRADE).reachable());
+        int version = client.call(endpoint, AdminApi.UPGRADE).version();
+        assertThat(client.call(endpoint, AdminApi.UPGRADE).nodes())
                 .singleElement()
                 .returns(version, UpgradeService.Support::newest);
-        assertThat(client.finalizeUpgrade(endpoint).done()).contains("nothing to finalize");
-        client.upgradeMode(endpoint, "Manual");
-        assertThat(client.upgrade(endpoint).finalizes()).isEqualTo("manual");
-        assertThatThrownBy(() -> client.upgradeMode(endpoint, "never"))
+        assertThat(client.call(endpoint, AdminApi.UPGRADE_FINALIZE).done())
+                .contains("nothing to finalize");
+        client.call(endpoint, AdminApi.UPGRADE_MODE, new UpgradeMode("Manual"));
+        assertThat(client.call(endpoint, AdminApi.UPGRADE).finalizes()).isEqualTo("manual");
+        assertThatThrownBy(() ->
+                        client.call(endpoint, AdminApi.UPGRADE_MODE, new UpgradeMode("never")))
                 .hasMessageContaining("is auto or manual, not \"never\"");
     }
 
     @Test
     void labelsOfANodeAreChangedOnRequest() throws Exception {
-        client.changeNode(
-                endpoint, 1, "label", Map.of("labels", Map.of("zone", "a", "rack", "r1")));
+        client.call(
+                endpoint,
+                AdminApi.NODE_LABEL.at(1),
+                new NodeLabels(Map.of("zone", "a", "rack", "r1")));
         assertThat(run("nodes")).contains("rack=r1,zone=a");
         assertThat(run("groups", "constrain", "2", "zone=a"))
                 .contains("The replicas of group 2 go to nodes with zone=a.");
@@ -125,17 +136,17 @@ class AdminInterfaceTest {
         assertThat(run("groups", "constrain", "2")).contains("or --none");
         assertThat(run("what-if", "lose-zone", "a")).contains("n1");
 
-        client.changeNode(endpoint, 1, "label", Map.of("labels", Map.of("rack", "")));
+        client.call(endpoint, AdminApi.NODE_LABEL.at(1), new NodeLabels(Map.of("rack", "")));
         assertThat(run("nodes")).contains("zone=a").doesNotContain("rack");
-        client.changeNode(endpoint, 1, "label", Map.of("labels", Map.of("zone", "b")));
+        client.call(endpoint, AdminApi.NODE_LABEL.at(1), new NodeLabels(Map.of("zone", "b")));
         assertThat(run("groups"))
                 .contains(
                         "group 2 has replicas on nodes [1], which do not satisfy its constraints");
         assertThat(run("groups", "constrain", "2", "--none"))
                 .contains("no constraints for group 2");
         for (Map<String, String> wrong : List.of(Map.of("", "a"), Map.of("zone", "a b"))) {
-            assertThatThrownBy(
-                            () -> client.changeNode(endpoint, 1, "label", Map.of("labels", wrong)))
+            assertThatThrownBy(() ->
+                            client.call(endpoint, AdminApi.NODE_LABEL.at(1), new NodeLabels(wrong)))
                     .hasMessageContaining("Labels must be like zone=a");
         }
     }
@@ -150,14 +161,14 @@ class AdminInterfaceTest {
 
     @Test
     void groupsAreSplitAndMergedOnRequest() throws Exception {
-        int groups = client.groups(endpoint).groups().size();
+        int groups = client.call(endpoint, AdminApi.GROUPS).groups().size();
         assertThat(run("what-if", "decommission", "1")).contains("blocked groups", "g1");
 
         assertThat(run("groups", "split", "1", "--wait"))
                 .endsWith("Group %d has half of the vShards of group 1.%n".formatted(groups + 1));
-        assertThat(client.groups(endpoint).moves()).isEmpty();
-        int half = client.groups(endpoint).groups().getFirst().vshards();
-        assertThat(client.groups(endpoint).groups().getLast().vshards())
+        assertThat(client.call(endpoint, AdminApi.GROUPS).moves()).isEmpty();
+        int half = client.call(endpoint, AdminApi.GROUPS).groups().getFirst().vshards();
+        assertThat(client.call(endpoint, AdminApi.GROUPS).groups().getLast().vshards())
                 .isBetween(half - 1, half + 1);
         assertThat(run("why", "g1")).contains("vShards move to g" + (groups + 1) + ": an operator");
         assertThat(run("why", "n7")).contains("no such decision");
@@ -166,21 +177,21 @@ class AdminInterfaceTest {
         PlanDocument.Shift split = new PlanDocument.Shift(List.of(0), 1, null, "a test", false);
         PlanDocument plan = new PlanDocument(true, null, false, List.of(split));
         assertThat(RebalanceCommand.table(plan)).contains("g1    new  1        a test");
-        client.changePlacement(endpoint, "/plan", plan);
+        client.call(endpoint, AdminApi.PLAN_APPLY, new PlanShifts(plan.shifts()));
         GroupId created = new GroupId(groups + 2);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> created.equals(node.vshards().groupOf(new VShardId(0))));
         assertThat(run("groups", "move", "0-1", "--to", "1", "--wait"))
                 .endsWith("2 of 2 vShards are in group 1.\n");
-        client.changeGroup(endpoint, created.value(), "merge", Map.of("into", 1));
+        client.call(endpoint, AdminApi.GROUP_MERGE.at(created.value()), new MergeTarget(1L));
 
         assertThat(run("groups", "merge", "" + (groups + 1), "1", "--wait"))
                 .contains("vShards have moved")
                 .endsWith("group %d is removed.%n".formatted(groups + 1));
 
         await().atMost(Duration.ofMinutes(2))
-                .until(() -> client.groups(endpoint).groups().size() == groups);
-        assertThat(client.groups(endpoint).groups().getFirst().vshards())
+                .until(() -> client.call(endpoint, AdminApi.GROUPS).groups().size() == groups);
+        assertThat(client.call(endpoint, AdminApi.GROUPS).groups().getFirst().vshards())
                 .isBetween(2 * half - 1, 2 * half + 1);
     }
 
@@ -191,7 +202,7 @@ class AdminInterfaceTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> {
                     node.shards().read(get, get, ReadLevel.LINEARIZABLE).get();
-                    GroupsDocument groups = client.groups(endpoint);
+                    GroupsDocument groups = client.call(endpoint, AdminApi.GROUPS);
                     return groups.hasLoad()
                             && groups.groups().stream().anyMatch(one -> one.load().reads() > 0)
                             && GroupsCommand.table(groups).contains(" ms");
@@ -207,7 +218,7 @@ class AdminInterfaceTest {
                 .doesNotContain("\"group\" : 1,");
         assertThat(run("rebalance", "plan")).contains("No vShard should move");
         assertThat(run("rebalance", "plan", "-o", "json")).contains("\"shifts\" : [ ]");
-        client.changePlacement(endpoint, "/automatic", Map.of("automatic", true));
+        client.call(endpoint, AdminApi.REBALANCE_MODE, new RebalanceMode(true));
         assertThat(node.settings().get("cluster.rebalance")).isEqualTo("auto");
     }
 

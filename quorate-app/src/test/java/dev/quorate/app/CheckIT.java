@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.ChecksDocument;
@@ -115,7 +116,7 @@ class CheckIT {
                             client.text(
                                     new AdminEndpoint(
                                             fleet.ready().nodes().getFirst().admin(), null),
-                                    "/metrics"))
+                                    AdminApi.METRICS))
                     .contains(
                             "quorate_replica_mismatch{group=\"1\",vshard=\"%d\",aspect=\"data\",replicas=\"n1 n2 | n3\"} 1"
                                     .formatted(VSHARD))

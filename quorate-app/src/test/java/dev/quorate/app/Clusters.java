@@ -2,6 +2,7 @@ package dev.quorate.app;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
@@ -89,7 +90,7 @@ final class Clusters {
     }
 
     static NodeReport report(ReadyFile.Node node) throws IOException {
-        return ADMIN.status(new AdminEndpoint(node.admin(), null));
+        return ADMIN.call(new AdminEndpoint(node.admin(), null), AdminApi.STATUS);
     }
 
     static void awaitReady(ReadyFile.Node node) {

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,12 +86,11 @@ class ConsoleIT {
     private static void verifyThatMovesAreShown(ReadyFile.Node node, Browser browser)
             throws IOException {
         try (AdminClient client = new AdminClient()) {
-            client.changeGroup(
+            client.call(
                     new AdminClient.AdminEndpoint(
                             node.admin(), AdminToken.read(Path.of(node.dir()))),
-                    3,
-                    "take",
-                    Map.of("first", 17, "last", 17));
+                    AdminApi.GROUP_TAKE.at(3),
+                    new MoveRange(17, 17));
         }
         await("the console shows the move with its progress")
                 .atMost(Clusters.READY)

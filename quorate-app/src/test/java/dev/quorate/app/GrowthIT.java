@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.NodeRemoval;
+import dev.quorate.admin.http.AdminRequests.TokenValidity;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesDocument;
@@ -74,15 +77,19 @@ class GrowthIT {
             awaitState(client, third, 4, "active");
             print("node 4 is active; " + load.describe());
 
-            assertThatThrownBy(() -> client.changeNode(third, 4, "remove", Map.of()))
+            assertThatThrownBy(() ->
+                            client.call(
+                                    third,
+                                    AdminApi.NODE_REMOVE.at(4),
+                                    new NodeRemoval(null, false)))
                     .hasMessageContaining("it still answers");
             run(join(client, third, random, 0), random, 0);
             awaitState(client, third, 5, "active");
             awaitBalance(founders.get(2), 5);
             print("node 5 is active, and all five have equal shares; " + load.describe());
 
-            client.changeNode(third, 1, "leave", Map.of());
-            client.changeNode(third, 4, "leave", Map.of());
+            client.call(third, AdminApi.NODE_LEAVE.at(1));
+            client.call(third, AdminApi.NODE_LEAVE.at(4));
             awaitRemoval(client, third, 1);
             awaitRemoval(client, third, 4);
             awaitBalance(founders.get(2), 3);
@@ -100,7 +107,7 @@ class GrowthIT {
             await("node 2 is known to be dead")
                     .atMost(TIMEOUT)
                     .until(() -> node(client, third, 2).reach().equals("dead"));
-            client.changeNode(third, 2, "remove", Map.of("reason", "broken"));
+            client.call(third, AdminApi.NODE_REMOVE.at(2), new NodeRemoval("broken", false));
             run(join(client, third, random, 0), random, 0);
             awaitState(client, third, 6, "active");
             awaitRemoval(client, third, 2);
@@ -159,7 +166,13 @@ class GrowthIT {
             throws Exception {
         Path home = directory.resolve("joined-" + joined.size());
         Path token = directory.resolve("token-" + joined.size());
-        Files.writeString(token, client.createToken(endpoint, Duration.ofMinutes(10)).token());
+        Files.writeString(
+                token,
+                client.call(
+                                endpoint,
+                                AdminApi.TOKEN_CREATE,
+                                new TokenValidity(Duration.ofMinutes(10).toSeconds()))
+                        .token());
         List<String> command =
                 JavaCommand.of(
                         "join",
@@ -230,7 +243,7 @@ class GrowthIT {
 
     private static NodesDocument.Node node(AdminClient client, AdminEndpoint endpoint, long id)
             throws IOException {
-        return client.nodes(endpoint).nodes().stream()
+        return client.call(endpoint, AdminApi.NODES).nodes().stream()
                 .filter(node -> node.id() == id)
                 .findFirst()
                 .orElseThrow();
@@ -249,7 +262,8 @@ class GrowthIT {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() ->
-                        client.nodes(endpoint).nodes().stream().noneMatch(node -> node.id() == id));
+                        client.call(endpoint, AdminApi.NODES).nodes().stream()
+                                .noneMatch(node -> node.id() == id));
     }
 
     private static boolean ended(long pid) {

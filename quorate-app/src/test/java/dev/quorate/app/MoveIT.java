@@ -3,8 +3,10 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.DecisionsDocument;
 import dev.quorate.admin.http.DecisionsDocument.Decided;
@@ -18,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -86,12 +87,11 @@ class MoveIT {
                 load.awaitMore(5_000);
                 AdminEndpoint first = endpoint(dev.ready().nodes().getFirst());
                 for (long target : List.of(1L, 2L)) {
-                    client.changeGroup(first, target, "take", Map.of("first", 0, "last", LAST));
+                    client.call(first, AdminApi.GROUP_TAKE.at(target), new MoveRange(0, LAST));
                     await("all vShards in g" + target)
                             .atMost(Duration.ofMinutes(10))
-                            .until(() -> client.groups(first).moves().isEmpty());
-                    DecisionsDocument decisions =
-                            client.placement(first, "/decisions", DecisionsDocument.class);
+                            .until(() -> client.call(first, AdminApi.GROUPS).moves().isEmpty());
+                    DecisionsDocument decisions = client.call(first, AdminApi.DECISIONS);
                     Decided report = decisions.decisions().getLast();
                     System.err.println(
                             "MoveIT: %d small vShards to g%d, writes paused for %.1f ms; %s"
@@ -130,18 +130,18 @@ class MoveIT {
     /// Moves the vShard and returns the cluster's report.
     private static Decided move(AdminClient client, AdminEndpoint node, long target)
             throws IOException {
-        client.changeGroup(node, target, "take", Map.of("first", VSHARD, "last", VSHARD));
+        client.call(node, AdminApi.GROUP_TAKE.at(target), new MoveRange(VSHARD, VSHARD));
         await("the vShard in g" + target)
                 .atMost(Duration.ofMinutes(30))
                 .until(() -> {
-                    GroupsDocument groups = client.groups(node);
+                    GroupsDocument groups = client.call(node, AdminApi.GROUPS);
                     return groups.moves().isEmpty() && last(client, node).arrived() == 1;
                 });
         return last(client, node);
     }
 
     private static Decided last(AdminClient client, AdminEndpoint node) throws IOException {
-        return client.placement(node, "/decisions", DecisionsDocument.class).decisions().stream()
+        return client.call(node, AdminApi.DECISIONS).decisions().stream()
                 .filter(one -> one.vshards().contains(VSHARD))
                 .reduce((_, later) -> later)
                 .orElseThrow();

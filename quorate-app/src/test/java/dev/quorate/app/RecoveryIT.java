@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.files.FileTree;
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.TokenValidity;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.ReportJson;
@@ -137,7 +139,13 @@ class RecoveryIT {
         try (AdminClient client = new AdminClient()) {
             AdminEndpoint endpoint =
                     new AdminEndpoint(fleet.report(3).admin(), AdminToken.read(fleet.home(3)));
-            Files.writeString(token, client.createToken(endpoint, Duration.ofMinutes(10)).token());
+            Files.writeString(
+                    token,
+                    client.call(
+                                    endpoint,
+                                    AdminApi.TOKEN_CREATE,
+                                    new TokenValidity(Duration.ofMinutes(10).toSeconds()))
+                            .token());
         }
         run(
                 0,

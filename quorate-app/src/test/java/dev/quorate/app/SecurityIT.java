@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,8 +76,8 @@ class SecurityIT {
             for (AdminToken wrong : new AdminToken[] {null, AdminToken.of("guess")}) {
                 AdminClient.AdminEndpoint endpoint =
                         new AdminClient.AdminEndpoint(first.admin(), wrong);
-                assertThat(client.security(endpoint).nodeId()).isEqualTo(1);
-                assertThatThrownBy(() -> client.change(endpoint, "/renew", Map.of()))
+                assertThat(client.call(endpoint, AdminApi.SECURITY).nodeId()).isEqualTo(1);
+                assertThatThrownBy(() -> client.call(endpoint, AdminApi.CERTIFICATE_RENEW))
                         .isInstanceOf(AdminClient.Refused.class)
                         .hasMessageContaining("admin token");
             }

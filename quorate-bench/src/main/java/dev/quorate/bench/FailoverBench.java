@@ -1,5 +1,6 @@
 package dev.quorate.bench;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
@@ -129,7 +130,7 @@ public final class FailoverBench extends ClusterBench {
 
     private static boolean isReady(AdminClient admin, ReadyFile.Node node) {
         try {
-            NodeReport report = admin.status(new AdminEndpoint(node.admin(), null));
+            NodeReport report = admin.call(new AdminEndpoint(node.admin(), null), AdminApi.STATUS);
             return report.ready() && report.leaderless() == 0;
         } catch (IOException notYet) {
             return false;

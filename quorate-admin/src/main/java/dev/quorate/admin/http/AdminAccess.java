@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRoute.Trait;
 import dev.quorate.admin.http.SecurityDocument.Problem;
 import io.helidon.common.socket.PeerInfo;
 import io.helidon.http.HeaderNames;
@@ -29,8 +30,6 @@ public final class AdminAccess implements Filter {
     public static final String AUDIT = "quorate.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(AUDIT);
-    private static final List<String> OPEN =
-            List.of("/health", "/health/live", "/health/ready", "/metrics");
 
     /// Hosts that no other site can point at this machine: addresses, and `localhost`.
     private static final Pattern OWN_HOST =
@@ -81,10 +80,15 @@ public final class AdminAccess implements Filter {
     public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
         Method method = request.prologue().method();
         String path = request.path().path();
-        String shownPath = request.path().rawPath(); // later relative to the service
-        AdminRole needed = AdminRole.requiredFor(method, path);
+        String shownPath = request.path().rawPath();
+        boolean isGet = method.equals(Method.GET) || method.equals(Method.HEAD);
+        AdminRoute<?, ?> route = AdminApi.find(isGet ? "GET" : method.text(), path);
+        // without a route: a file of the console, or status 404
+        AdminRole otherwise = isGet ? AdminRole.VIEWER : AdminRole.ADMIN;
+        AdminRole needed = route == null ? otherwise : route.role();
+        List<Trait> traits = route == null ? List.of() : route.traits();
         boolean isReading = needed == AdminRole.VIEWER;
-        if (isReading && (OPEN.contains(path) || isLocal(request))) {
+        if (isReading && (traits.contains(Trait.OPEN) || isLocal(request))) {
             chain.proceed();
             return;
         }
@@ -95,7 +99,7 @@ public final class AdminAccess implements Filter {
         AdminUsers.User user = isUnconfirmed ? null : user(request, shown);
         boolean isAllowed =
                 (user != null && user.role().includes(needed))
-                        || (isLocal(request) && path.endsWith("/transfer"));
+                        || (isLocal(request) && traits.contains(Trait.OPEN_LOCALLY));
         if (!isAllowed && isUnconfirmed) {
             send(
                     response,

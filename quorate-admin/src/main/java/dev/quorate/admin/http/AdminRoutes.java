@@ -9,10 +9,8 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Routes of the admin interface: `GET /health/live` and `/health/ready` (`/health` is the same),
-/// `GET /metrics`, `GET /v1/status`, `GET /v1/cluster-info`, `GET /v1/vshards`, `GET /v1/slowlog`,
-/// `GET /v1/diagnostics`, the services, and the console for browsers ([ConsoleFiles]). Transfers
-/// leadership: `POST /v1/groups/GROUP/transfer?to=NODE`.
+/// Serves all routes of [AdminApi]: those of the services, the console for browsers, the state of
+/// the node, and transfers of leadership.
 ///
 /// A transfer must carry the header [#ACTION_HEADER]. A web page cannot send it to another origin,
 /// so no page in a browser can trigger a transfer.
@@ -41,18 +39,6 @@ public record AdminRoutes(
         implements HttpService {
     /// Header that a transfer must carry, with any value.
     public static final String ACTION_HEADER = "X-Quorate-Wish";
-
-    /// Path of the placement of the vShards.
-    static final String VSHARDS = "/v1/vshards";
-
-    /// Path of a node's [NodeReport].
-    static final String STATUS = "/v1/status";
-
-    /// Path of the slow log.
-    static final String SLOW_LOG = "/v1/slowlog";
-
-    /// Path of the documents for bug reports.
-    static final String DIAGNOSTICS = "/v1/diagnostics";
 
     private static final HeaderName ACTION = HeaderNames.create(ACTION_HEADER);
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -89,45 +75,27 @@ public record AdminRoutes(
 
     @Override
     public void routing(HttpRules rules) {
-        rules.register(SecurityService.PATH, security)
-                .register(NodesService.PATH, nodes)
-                .register(GroupsService.PATH, groups)
-                .register(PlacementService.PATH, placement)
-                .register(BackupsService.PATH, backups)
-                .register(UsersService.PATH, users)
-                .register(UpgradeService.PATH, upgrade)
-                .register(ChecksService.PATH, checks)
-                .register(new ConsoleFiles())
-                .get(
-                        VSHARDS,
-                        (_, response) ->
-                                send(response, Status.OK_200, ReportJson.write(views.vshards())))
-                .get(
-                        SLOW_LOG,
-                        (_, response) ->
-                                ChangeHandler.send(response, Status.OK_200, views.slowLog()))
-                .get(
-                        DIAGNOSTICS,
-                        (_, response) ->
-                                ChangeHandler.send(response, Status.OK_200, views.diagnostics()))
-                .post(
-                        "/v1/groups/{group}/transfer",
-                        (request, response) -> transfer(actions, request, response))
-                .get("/metrics", (_, response) -> metrics(views, response))
-                .get("/health", (_, response) -> ready(views, response))
-                .get("/health/ready", (_, response) -> ready(views, response))
-                .get("/health/live", (_, response) -> live(views, response))
-                .get(
-                        "/v1/cluster-info",
-                        (_, response) ->
-                                send(
-                                        response,
-                                        Status.OK_200,
-                                        ReportJson.write(views.clusterInfo())))
-                .get(
-                        STATUS,
-                        (_, response) ->
-                                send(response, Status.OK_200, ReportJson.write(views.report())));
+        rules.register(
+                security,
+                nodes,
+                groups,
+                placement,
+                backups,
+                users,
+                upgrade,
+                checks,
+                new ConsoleFiles());
+        AdminApi.STATUS.serve(rules, views::report);
+        AdminApi.CLUSTER_INFO.serve(rules, views::clusterInfo);
+        AdminApi.VSHARDS.serve(rules, views::vshards);
+        AdminApi.SLOW_LOG.serve(rules, views::slowLog);
+        AdminApi.DIAGNOSTICS.serve(rules, views::diagnostics);
+        AdminApi.GROUP_TRANSFER.handle(
+                rules, (request, response) -> transfer(actions, request, response));
+        AdminApi.METRICS.handle(rules, (_, response) -> metrics(views, response));
+        AdminApi.HEALTH.handle(rules, (_, response) -> ready(views, response));
+        AdminApi.READY.handle(rules, (_, response) -> ready(views, response));
+        AdminApi.LIVE.handle(rules, (_, response) -> live(views, response));
     }
 
     private static void transfer(
@@ -201,8 +169,8 @@ public record AdminRoutes(
     }
 
     /// The document at `/health/live`.
-    private record Live(boolean live, String lifecycle, String cause) {}
+    public record Live(boolean live, String lifecycle, String cause) {}
 
     /// The document at `/health/ready`.
-    private record Ready(boolean ready, String lifecycle, String cause) {}
+    public record Ready(boolean ready, String lifecycle, String cause) {}
 }

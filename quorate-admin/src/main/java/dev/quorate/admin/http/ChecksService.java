@@ -1,22 +1,18 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.RepairSelection;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The comparison of replicas over HTTP: `GET /v1/checks`, `POST /v1/checks/start {"groups": [1]}`
-/// and `POST /v1/checks/repair {"groups": [1], "from": 2}`. All reply with a [ChecksDocument].
+/// The comparison of replicas over HTTP.
 public final class ChecksService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/checks";
-
     private final Quorate node;
 
     /// Serves the checks of the node's cluster.
@@ -24,31 +20,11 @@ public final class ChecksService implements HttpService {
         this.node = node;
     }
 
-    /// Body of a request.
-    record Selection(@Nullable List<@Nullable Long> groups, @Nullable Long from) {
-        static Selection in(String body) throws IOException {
-            return ReportJson.read(body.isBlank() ? "{}" : body, Selection.class);
-        }
-
-        List<GroupId> ids() throws IOException {
-            List<GroupId> ids = new ArrayList<>();
-            if (groups != null) {
-                for (Long group : groups) {
-                    if (group == null) {
-                        throw new IOException("\"groups\" must be a list of numbers.");
-                    }
-                    ids.add(new GroupId(group));
-                }
-            }
-            return ids;
-        }
-    }
-
     @Override
     public void routing(HttpRules rules) {
-        rules.get("/", (_, response) -> ChangeHandler.send(response, Status.OK_200, document()))
-                .post("/start", new ChangeHandler((_, body) -> start(Selection.in(body).ids())))
-                .post("/repair", new ChangeHandler((_, body) -> repair(Selection.in(body))));
+        AdminApi.CHECKS.serve(rules, this::document);
+        AdminApi.CHECK_START.serve(rules, (_, body) -> start(ids(body.groups())));
+        AdminApi.CHECK_REPAIR.serve(rules, (_, body) -> repair(body));
     }
 
     private ChecksDocument start(List<GroupId> groups) {
@@ -60,18 +36,28 @@ public final class ChecksService implements HttpService {
         return document();
     }
 
-    private ChecksDocument repair(Selection selection) throws IOException {
+    private ChecksDocument repair(RepairSelection selection) throws IOException {
         Long from = selection.from();
-        if (from == null || selection.ids().isEmpty()) {
+        if (from == null || ids(selection.groups()).isEmpty()) {
             throw new IOException(
                     "A repair needs \"groups\", and in \"from\" the node whose replicas are"
                             + " right.");
         }
-        node.checks().repair(selection.ids(), new NodeId(from));
+        node.checks().repair(ids(selection.groups()), new NodeId(from));
         return document();
     }
 
     private ChecksDocument document() {
         return ChecksDocument.of(node.checks().overview(), node.view());
+    }
+
+    private static List<GroupId> ids(@Nullable List<Long> groups) throws IOException {
+        if (groups == null) {
+            return List.of();
+        }
+        if (groups.stream().anyMatch(Objects::isNull)) {
+            throw new IOException("\"groups\" must be a list of numbers.");
+        }
+        return groups.stream().map(GroupId::new).toList();
     }
 }

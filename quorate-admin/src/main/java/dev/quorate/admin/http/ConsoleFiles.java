@@ -8,6 +8,8 @@ import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /// The console: a page for browsers that shows the node's documents. It loads nothing from other
 /// hosts, and its security policy makes the browser enforce that. Also the interface's OpenAPI
@@ -22,22 +24,31 @@ final class ConsoleFiles implements HttpService {
         rules.get("/", file("console/index.html", "text/html; charset=utf-8"))
                 .get("/console.css", file("console/console.css", "text/css; charset=utf-8"))
                 .get("/console.js", file("console/console.js", "text/javascript; charset=utf-8"))
-                .get("/openapi.json", file("openapi.json", "application/json"))
+
                 // browsers ask for it, and would log an error
                 .get(
                         "/favicon.ico",
                         (_, response) -> response.status(Status.NO_CONTENT_204).send());
+        AdminApi.OPEN_API.handle(rules, page(ConsoleFiles::openApi, "application/json"));
     }
 
     private static Handler file(String resource, String type) {
         byte[] content = read(resource);
+        return page(() -> content, type);
+    }
+
+    private static byte[] openApi() {
+        return ReportJson.write(OpenApiDocument.generate()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Handler page(Supplier<byte[]> content, String type) {
         return (_, response) ->
                 response.header(HeaderNames.CONTENT_TYPE, type)
                         .header(HeaderNames.CACHE_CONTROL, "no-cache")
                         .header(HeaderNames.create("Content-Security-Policy"), POLICY)
                         .header(HeaderNames.create("X-Content-Type-Options"), "nosniff")
                         .header(HeaderNames.create("Referrer-Policy"), "no-referrer")
-                        .send(content);
+                        .send(content.get());
     }
 
     private static byte[] read(String resource) {

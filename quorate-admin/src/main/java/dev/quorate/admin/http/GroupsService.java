@@ -1,66 +1,34 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.MergeTarget;
+import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The groups of data, and moves of vShards, over HTTP. [AdminAccess] decides who may use them.
-///
-/// ```text
-/// GET  /v1/groups
-/// POST /v1/groups/GROUP/split      POST …/abort
-/// POST /v1/groups/GROUP/merge {"into": 2}
-/// POST /v1/groups/GROUP/take {"first": 5, "last": 20}      POST …/cancel {"first", "last"}
-/// ```
 public final class GroupsService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/groups";
-
     private final Quorate node;
 
     public GroupsService(Quorate node) {
         this.node = node;
     }
 
-    /// A range of vShards.
-    record Range(@Nullable Integer first, @Nullable Integer last) {
-        int begin() throws IOException {
-            if (first == null || first < 0 || first >= VShardId.COUNT) {
-                throw new IOException("\"first\" must be a vShard, 0 to 1023.");
-            }
-            return first;
-        }
-
-        int end() throws IOException {
-            int end = last == null ? begin() : last;
-            if (end < begin() || end >= VShardId.COUNT) {
-                throw new IOException("\"last\" must be a vShard, from \"first\" to 1023.");
-            }
-            return end;
-        }
-    }
-
     @Override
     public void routing(HttpRules rules) {
-        rules.get(
-                        "/",
-                        (_, response) ->
-                                ChangeHandler.send(
-                                        response, Status.OK_200, GroupsDocument.of(node)))
-                .post("/{group}/split", new ChangeHandler((request, _) -> split(request)))
-                .post("/{group}/abort", new ChangeHandler((request, _) -> abort(request)))
-                .post("/{group}/merge", new ChangeHandler(this::merge))
-                .post("/{group}/take", new ChangeHandler(this::take))
-                .post("/{group}/cancel", new ChangeHandler(this::cancel));
+        AdminApi.GROUPS.serve(rules, () -> GroupsDocument.of(node));
+        AdminApi.GROUP_SPLIT.serve(rules, (request, _) -> split(request));
+        AdminApi.GROUP_ABORT.serve(rules, (request, _) -> abort(request));
+        AdminApi.GROUP_MERGE.serve(rules, this::merge);
+        AdminApi.GROUP_TAKE.serve(rules, this::take);
+        AdminApi.GROUP_CANCEL.serve(rules, this::cancel);
     }
 
     private static GroupId group(ServerRequest request) {
@@ -80,12 +48,9 @@ public final class GroupsService implements HttpService {
         return new Done("The move is aborted; %s returns to its earlier nodes.".formatted(group));
     }
 
-    /// The group that gets the vShards of another one.
-    record Merge(@Nullable Long into) {}
-
-    private Done merge(ServerRequest request, String body) throws IOException {
+    private Done merge(ServerRequest request, MergeTarget body) throws IOException {
         GroupId group = group(request);
-        Long into = ReportJson.read(body, Merge.class).into();
+        Long into = body.into();
         if (into == null) {
             throw new IOException("\"into\" must be the number of a group.");
         }
@@ -96,9 +61,9 @@ public final class GroupsService implements HttpService {
                         .formatted(group, target, group));
     }
 
-    private Done take(ServerRequest request, String body) throws IOException {
+    private Done take(ServerRequest request, MoveRange range) throws IOException {
         GroupId target = group(request);
-        Range range = ReportJson.read(body, Range.class);
+
         List<VShardId> vshards =
                 IntStream.rangeClosed(range.begin(), range.end()).mapToObj(VShardId::new).toList();
         node.vshards().move(vshards, target);
@@ -106,9 +71,9 @@ public final class GroupsService implements HttpService {
                 "vShards %d to %d are moving to %s.".formatted(range.begin(), range.end(), target));
     }
 
-    private Done cancel(ServerRequest request, String body) throws IOException {
+    private Done cancel(ServerRequest request, MoveRange range) throws IOException {
         GroupId target = group(request);
-        Range range = ReportJson.read(body, Range.class);
+
         int first = range.begin();
         int last = range.end();
         long cancelled =

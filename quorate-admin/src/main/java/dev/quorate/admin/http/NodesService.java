@@ -1,31 +1,19 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.NodeLabels;
+import dev.quorate.admin.http.AdminRequests.NodeRemoval;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.Membership;
 import dev.quorate.node.Membership.Care;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// The nodes of the cluster over HTTP. [AdminAccess] decides who may use them.
-///
-/// ```text
-/// GET  /v1/nodes
-/// POST /v1/nodes/NODE/leave    POST …/stay    POST …/remove {"reason"?, "force"?}
-/// POST /v1/nodes/NODE/label {"labels"}
-/// POST /v1/nodes/NODE/drain    POST …/undrain
-/// ```
 public final class NodesService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/nodes";
-
     private static final int REASON_LENGTH_MAX = 200;
 
     private static final int LABELS_MAX = 16;
@@ -40,34 +28,18 @@ public final class NodesService implements HttpService {
         this.membership = membership;
     }
 
-    private interface Action {
-        Done on(NodeId node, RequestBody body);
-    }
-
-    /// Body of a request; all fields are optional.
-    record RequestBody(
-            @Nullable String reason,
-            @Nullable Boolean force,
-            @Nullable Map<String, String> labels) {
-        static final RequestBody NOTHING = new RequestBody(null, null, null);
-    }
-
     @Override
     public void routing(HttpRules rules) {
-        rules.get("/", this::read)
-                .post("/{node}/leave", changing(this::leave))
-                .post("/{node}/stay", changing(this::stay))
-                .post("/{node}/remove", changing(this::remove))
-                .post("/{node}/label", changing(this::label))
-                .post("/{node}/drain", changing(this::drain))
-                .post("/{node}/undrain", changing(this::endDrain));
+        AdminApi.NODES.serve(rules, () -> NodesDocument.of(nodeId, membership));
+        AdminApi.NODE_LEAVE.serve(rules, (request, _) -> leave(node(request)));
+        AdminApi.NODE_STAY.serve(rules, (request, _) -> stay(node(request)));
+        AdminApi.NODE_DRAIN.serve(rules, (request, _) -> drain(node(request)));
+        AdminApi.NODE_UNDRAIN.serve(rules, (request, _) -> endDrain(node(request)));
+        AdminApi.NODE_REMOVE.serve(rules, (request, body) -> remove(node(request), body));
+        AdminApi.NODE_LABEL.serve(rules, (request, body) -> label(node(request), body));
     }
 
-    private void read(ServerRequest request, ServerResponse response) {
-        ChangeHandler.send(response, Status.OK_200, NodesDocument.of(nodeId, membership));
-    }
-
-    private Done leave(NodeId node, RequestBody body) {
+    private Done leave(NodeId node) {
         membership.leave(node);
         return new Done(
                 "Node "
@@ -75,12 +47,12 @@ public final class NodesService implements HttpService {
                         + " is leaving: it stops when its replicas have moved to other nodes.");
     }
 
-    private Done stay(NodeId node, RequestBody body) {
+    private Done stay(NodeId node) {
         membership.stay(node);
         return new Done("Node " + node.value() + " stays in the cluster.");
     }
 
-    private Done remove(NodeId node, RequestBody body) {
+    private Done remove(NodeId node, NodeRemoval body) {
         String reason = body.reason() == null ? "removed by an operator" : body.reason();
         if (reason.length() > REASON_LENGTH_MAX) {
             throw new IllegalArgumentException("The reason is too long.");
@@ -90,7 +62,7 @@ public final class NodesService implements HttpService {
         return new Done("Node " + node.value() + " was removed; its replicas will be replaced.");
     }
 
-    private Done label(NodeId node, RequestBody body) {
+    private Done label(NodeId node, NodeLabels body) {
         Map<String, String> changes = body.labels() == null ? Map.of() : body.labels();
         if (changes.isEmpty()
                 || changes.size() > LABELS_MAX
@@ -104,24 +76,19 @@ public final class NodesService implements HttpService {
                 "Node " + node.value() + " has the labels " + membership.label(node, changes));
     }
 
-    private Done drain(NodeId node, RequestBody body) {
+    private Done drain(NodeId node) {
         membership.drain(node);
         return new Done(
                 "Node %d hands over its leaderships and gets none, until `quorate drain %d --end`."
                         .formatted(node.value(), node.value()));
     }
 
-    private Done endDrain(NodeId node, RequestBody body) {
+    private Done endDrain(NodeId node) {
         membership.endDrain(node);
         return new Done("Node " + node.value() + " may lead groups again.");
     }
 
-    private Handler changing(Action action) {
-        return new ChangeHandler((request, text) -> {
-            long node = Long.parseLong(request.path().pathParameters().get("node"));
-            RequestBody body =
-                    text.isBlank() ? RequestBody.NOTHING : ReportJson.read(text, RequestBody.class);
-            return action.on(new NodeId(node), body);
-        });
+    private static NodeId node(ServerRequest request) {
+        return new NodeId(Long.parseLong(request.path().pathParameters().get("node")));
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.GroupConditions;
+import dev.quorate.admin.http.AdminRequests.PlanShifts;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.admin.http.SecurityDocument.Problem;
 import dev.quorate.admin.metrics.DiskUsage;
@@ -16,25 +18,12 @@ import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Placement by load, decisions with their causes, and forecasts, over HTTP.
-///
-/// ```text
-/// GET  /v1/placement/plan
-/// POST /v1/placement/plan (a plan as read)      POST /v1/placement/automatic {"automatic": true}
-/// POST /v1/placement/constraints {"group": 3 or null for all, "conditions": "zone=a"}
-/// GET  /v1/placement/decisions
-/// GET  /v1/placement/what-if?decommission=NODE  GET /v1/placement/what-if?lose-zone=ZONE
-/// ```
 public final class PlacementService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/placement";
-
     private final Quorate node;
     private final Path directory;
 
@@ -44,29 +33,19 @@ public final class PlacementService implements HttpService {
         this.directory = directory;
     }
 
-    /// Whether the cluster moves vShards by itself.
-    record Mode(boolean automatic) {}
-
-    /// Conditions on the nodes with replicas.
-    record Constraints(@Nullable Long group, @Nullable String conditions) {}
-
     @Override
     public void routing(HttpRules rules) {
-        rules.get("/plan", (_, response) -> send(response, PlanDocument.of(node)))
-                .get("/decisions", (_, response) -> send(response, DecisionsDocument.of(node)))
-                .get("/what-if", this::forecast)
-                .post("/plan", new ChangeHandler((_, body) -> apply(body)))
-                .post("/constraints", new ChangeHandler((_, body) -> constrain(body)))
-                .post("/automatic", new ChangeHandler((_, body) -> change(body)));
+        AdminApi.PLAN.serve(rules, () -> PlanDocument.of(node));
+        AdminApi.DECISIONS.serve(rules, () -> DecisionsDocument.of(node));
+        AdminApi.WHAT_IF.handle(rules, this::forecast);
+        AdminApi.PLAN_APPLY.serve(rules, (_, body) -> apply(body));
+        AdminApi.CONSTRAIN.serve(rules, (_, body) -> constrain(body));
+        AdminApi.REBALANCE_MODE.serve(rules, (_, body) -> change(body.automatic()));
     }
 
-    private static void send(ServerResponse response, Object document) {
-        ChangeHandler.send(response, Status.OK_200, document);
-    }
-
-    private Done apply(String body) throws IOException {
+    private Done apply(PlanShifts plan) {
         int vshards = 0;
-        for (PlanDocument.Shift shift : ReportJson.read(body, PlanDocument.class).shifts()) {
+        for (PlanDocument.Shift shift : plan.shifts()) {
             node.vshards().carryOut(shift.planned());
             vshards += shift.vshards().size();
         }
@@ -76,8 +55,7 @@ public final class PlacementService implements HttpService {
                         : "%d vShards are moving.".formatted(vshards));
     }
 
-    private Done change(String body) throws IOException {
-        boolean automatic = ReportJson.read(body, Mode.class).automatic();
+    private Done change(boolean automatic) {
         node.settings().set(ClusterSettings.REBALANCE, automatic ? Rebalancer.AUTO : "manual");
         return new Done(
                 automatic
@@ -85,8 +63,7 @@ public final class PlacementService implements HttpService {
                         : "VShards move only on request from now on.");
     }
 
-    private Done constrain(String body) throws IOException {
-        Constraints wanted = ReportJson.read(body, Constraints.class);
+    private Done constrain(GroupConditions wanted) {
         GroupId group = wanted.group() == null ? null : new GroupId(wanted.group());
         String conditions = wanted.conditions() == null ? "" : wanted.conditions();
         node.vshards().constrain(group, conditions);
@@ -114,8 +91,9 @@ public final class PlacementService implements HttpService {
                             ? node.vshards().withoutZone(zone, down)
                             : node.vshards().withoutNode(new NodeId(Long.parseLong(leaver)), down);
             boolean isHere = outcome.gone().contains(node.view().self());
-            send(
+            ChangeHandler.send(
                     response,
+                    Status.OK_200,
                     WhatIfDocument.of(
                             outcome,
                             isHere ? DiskUsage.of(directory).replicaBytes() : null,

@@ -7,13 +7,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /// JSON of the admin interface and the command: `snake_case`, indented; unknown fields are ignored,
 /// so that versions can differ.
 public final class ReportJson {
-    private static final ObjectMapper MAPPER =
+    static final ObjectMapper MAPPER =
             JsonMapper.builder()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .enable(SerializationFeature.INDENT_OUTPUT)
@@ -30,6 +31,13 @@ public final class ReportJson {
         } catch (JacksonException e) {
             throw new UncheckedIOException(new IOException("cannot write as JSON: " + value, e));
         }
+    }
+
+    /// Writes the body of a request, without the fields that are null.
+    static String writeRequest(Object body) {
+        ObjectNode fields = MAPPER.valueToTree(body);
+        fields.properties().removeIf(field -> field.getValue().isNull());
+        return write(fields);
     }
 
     /// Reads a record from JSON.

@@ -1,5 +1,10 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.CaSource;
+import dev.quorate.admin.http.AdminRequests.KeyRevocation;
+import dev.quorate.admin.http.AdminRequests.NoFields;
+import dev.quorate.admin.http.AdminRequests.TokenRevocation;
+import dev.quorate.admin.http.AdminRequests.TokenValidity;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.admin.http.SecurityDocument.NewToken;
 import dev.quorate.admin.http.SecurityDocument.Problem;
@@ -8,7 +13,6 @@ import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.NodeId;
 import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import io.helidon.webserver.http.ServerRequest;
@@ -21,18 +25,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Certificates and join tokens over HTTP. [AdminAccess] decides who may use it.
-///
-/// ```text
-/// GET  /v1/security
-/// POST /v1/security/renew
-/// POST /v1/security/ca/stage {"directory"?}   POST …/ca/finalize   POST …/ca/abandon
-/// POST /v1/security/revoke {"node", "reason", "force"?}
-/// POST /v1/security/tokens {"seconds"}        POST …/tokens/revoke {"id"}
-/// ```
 public final class SecurityService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/security";
-
     private final long nodeId;
     private final @Nullable ClusterSecurity security;
 
@@ -42,31 +35,20 @@ public final class SecurityService implements HttpService {
         this.security = security;
     }
 
-    private interface Action {
-        Object on(ClusterSecurity security, SecurityBody body) throws IOException;
-    }
-
-    /// Body of a request; all fields are optional.
-    record SecurityBody(
-            @Nullable String directory,
-            @Nullable Long node,
-            @Nullable String reason,
-            @Nullable Long seconds,
-            @Nullable String id,
-            @Nullable Boolean force) {
-        static final SecurityBody NOTHING = new SecurityBody(null, null, null, null, null, null);
+    private interface Action<Q, R> {
+        R on(ClusterSecurity security, Q body) throws IOException;
     }
 
     @Override
     public void routing(HttpRules rules) {
-        rules.get("/", this::read)
-                .post("/renew", changing((on, _) -> new Done("Renewed: " + on.renew())))
-                .post("/ca/stage", changing(SecurityService::stage))
-                .post("/ca/finalize", changing(SecurityService::finish))
-                .post("/ca/abandon", changing(SecurityService::abandon))
-                .post("/revoke", changing(SecurityService::revoke))
-                .post("/tokens", changing(SecurityService::createToken))
-                .post("/tokens/revoke", changing(SecurityService::revokeToken));
+        AdminApi.SECURITY.handle(rules, this::read);
+        serve(rules, AdminApi.CERTIFICATE_RENEW, (on, _) -> new Done("Renewed: " + on.renew()));
+        serve(rules, AdminApi.CA_STAGE, SecurityService::stage);
+        serve(rules, AdminApi.CA_FINALIZE, SecurityService::finish);
+        serve(rules, AdminApi.CA_ABANDON, SecurityService::abandon);
+        serve(rules, AdminApi.KEY_REVOKE, SecurityService::revoke);
+        serve(rules, AdminApi.TOKEN_CREATE, SecurityService::createToken);
+        serve(rules, AdminApi.TOKEN_REVOKE, SecurityService::revokeToken);
     }
 
     private void read(ServerRequest request, ServerResponse response) {
@@ -80,23 +62,16 @@ public final class SecurityService implements HttpService {
         }
     }
 
-    private Handler changing(Action action) {
-        return (request, response) -> {
-            ClusterSecurity present = security;
-            if (present == null) {
-                unavailable(response);
-            } else {
-                new ChangeHandler((_, body) -> action.on(present, parsed(body)))
-                        .handle(request, response);
-            }
-        };
+    private <Q, R> void serve(HttpRules rules, AdminRoute<Q, R> route, Action<Q, R> action) {
+        ClusterSecurity present = security;
+        if (present == null) {
+            route.handle(rules, (_, response) -> unavailable(response));
+        } else {
+            route.serve(rules, (_, body) -> action.on(present, body));
+        }
     }
 
-    private static SecurityBody parsed(String body) throws IOException {
-        return body.isBlank() ? SecurityBody.NOTHING : ReportJson.read(body, SecurityBody.class);
-    }
-
-    private static Object stage(ClusterSecurity security, SecurityBody body) throws IOException {
+    private static Done stage(ClusterSecurity security, CaSource body) throws IOException {
         try {
             String directory = body.directory();
             Path brought = directory == null ? null : Path.of(directory);
@@ -107,17 +82,17 @@ public final class SecurityService implements HttpService {
         }
     }
 
-    private static Object finish(ClusterSecurity security, SecurityBody body) {
+    private static Done finish(ClusterSecurity security, NoFields body) {
         security.finalizeAuthority();
         return new Done("The staged authority has replaced the old one.");
     }
 
-    private static Object abandon(ClusterSecurity security, SecurityBody body) {
+    private static Done abandon(ClusterSecurity security, NoFields body) {
         security.abandonAuthority();
         return new Done("The change was cancelled; nodes return to the old authority.");
     }
 
-    private static Object revoke(ClusterSecurity security, SecurityBody body) throws IOException {
+    private static Done revoke(ClusterSecurity security, KeyRevocation body) throws IOException {
         Long node = body.node();
         if (node == null || node < 1) {
             throw new IOException(
@@ -131,7 +106,7 @@ public final class SecurityService implements HttpService {
         return new Done("The key of node " + node + " was revoked.");
     }
 
-    private static Object createToken(ClusterSecurity security, SecurityBody body) {
+    private static NewToken createToken(ClusterSecurity security, TokenValidity body) {
         long seconds = body.seconds() == null ? 3600 : body.seconds();
         JoinToken made = security.createToken(Duration.ofSeconds(seconds));
         return new NewToken(
@@ -140,7 +115,7 @@ public final class SecurityService implements HttpService {
                 made.text());
     }
 
-    private static Object revokeToken(ClusterSecurity security, SecurityBody body) {
+    private static Done revokeToken(ClusterSecurity security, TokenRevocation body) {
         String id = body.id() == null ? "" : body.id();
         security.revokeToken(id);
         return new Done("The join token " + id + " was revoked.");

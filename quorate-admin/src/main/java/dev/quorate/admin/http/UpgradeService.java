@@ -1,21 +1,16 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.UpgradeMode;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.coordination.ClusterUpgrade;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
-/// The rolling upgrade over HTTP: `GET /v1/upgrade` and `POST /v1/upgrade/finalize`, and `POST
-/// /v1/upgrade/mode {"finalizes": "manual"}`.
+/// The rolling upgrade over HTTP.
 public final class UpgradeService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/upgrade";
-
     private final long self;
     private final String build;
     private final ClusterUpgrade upgrade;
@@ -48,9 +43,9 @@ public final class UpgradeService implements HttpService {
 
     @Override
     public void routing(HttpRules rules) {
-        rules.get("/", (_, response) -> ChangeHandler.send(response, Status.OK_200, document()))
-                .post("/finalize", new ChangeHandler((_, _) -> complete()))
-                .post("/mode", new ChangeHandler((_, body) -> mode(body)));
+        AdminApi.UPGRADE.serve(rules, this::document);
+        AdminApi.UPGRADE_FINALIZE.serve(rules, (_, _) -> complete());
+        AdminApi.UPGRADE_MODE.serve(rules, (_, body) -> mode(body));
     }
 
     private UpgradeDocument document() {
@@ -66,11 +61,8 @@ public final class UpgradeService implements HttpService {
                         .toList());
     }
 
-    /// Body of a request.
-    record Mode(@Nullable String finalizes) {}
-
-    private Done mode(String body) throws IOException {
-        String mode = ReportJson.read(body, Mode.class).finalizes();
+    private Done mode(UpgradeMode body) throws IOException {
+        String mode = body.finalizes();
         if (mode == null) {
             throw new IOException("\"finalizes\" is missing: auto or manual.");
         }

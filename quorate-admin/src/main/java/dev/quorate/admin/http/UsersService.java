@@ -1,23 +1,14 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.http.AdminRequests.UserDetails;
 import dev.quorate.admin.http.SecurityDocument.Done;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The users of the admin interfaces over HTTP.
-///
-/// ```text
-/// GET  /v1/users
-/// POST /v1/users {"name", "role", "certificate"?}      POST /v1/users/NAME/remove
-/// ```
 public final class UsersService implements HttpService {
-    /// Path prefix of the service.
-    static final String PATH = "/v1/users";
-
     private final AdminUsers users;
 
     public UsersService(AdminUsers users) {
@@ -33,26 +24,15 @@ public final class UsersService implements HttpService {
     ///   certificate
     public record NewUser(String name, String token) {}
 
-    /// Body of a request.
-    record UserBody(
-            @Nullable String name, @Nullable AdminRole role, @Nullable String certificate) {}
-
     @Override
     public void routing(HttpRules rules) {
-        rules.get(
-                        "/",
-                        (_, response) ->
-                                ChangeHandler.send(
-                                        response, Status.OK_200, new UsersDocument(users.all())))
-                .post("/", new ChangeHandler((_, body) -> add(body)))
-                .post(
-                        "/{name}/remove",
-                        new ChangeHandler((request, _) ->
-                                remove(request.path().pathParameters().get("name"))));
+        AdminApi.USERS.serve(rules, () -> new UsersDocument(users.all()));
+        AdminApi.USER_ADD.serve(rules, (_, body) -> add(body));
+        AdminApi.USER_REMOVE.serve(
+                rules, (request, _) -> remove(request.path().pathParameters().get("name")));
     }
 
-    private NewUser add(String text) throws IOException {
-        UserBody body = ReportJson.read(text, UserBody.class);
+    private NewUser add(UserDetails body) throws IOException {
         String name = body.name();
         AdminRole role = body.role();
         if (name == null || role == null) {

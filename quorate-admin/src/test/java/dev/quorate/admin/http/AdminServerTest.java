@@ -69,7 +69,8 @@ class AdminServerTest {
                 assertThat(get(server, guarded, token.header()).statusCode()).isEqualTo(200);
             }
             try (AdminClient client = new AdminClient(Duration.ofSeconds(30))) {
-                assertThatThrownBy(() -> client.status(new AdminEndpoint(server.url(), null)))
+                assertThatThrownBy(() ->
+                                client.call(new AdminEndpoint(server.url(), null), AdminApi.STATUS))
                         .hasMessageContaining("needs the node's admin token");
             }
         }
@@ -264,6 +265,8 @@ class AdminServerTest {
                 assertThat(get(server, path, viewer).statusCode()).as(path).isNotEqualTo(200);
                 assertThat(get(server, path, "").statusCode()).as(path).isNotEqualTo(200);
             }
+            assertThat(get(server, "/v1/users/", viewer).statusCode()).isEqualTo(200);
+            assertThat(get(server, "/openapi.json", viewer).body()).contains("/v1/users");
             assertThat(get(server, "/v1/slowlog", viewer).statusCode()).isEqualTo(403);
             assertThat(get(server, "/v1/slowlog", operator).statusCode()).isEqualTo(200);
             assertThat(post(server, TRANSFER, operator, "")).startsWith("200");

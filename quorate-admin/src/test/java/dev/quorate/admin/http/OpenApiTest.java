@@ -3,84 +3,129 @@ package dev.quorate.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.helidon.http.Method;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
-import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The OpenAPI document lists the routes of the admin interface, and the roles that they need.
+/// The routes of the admin interface: their roles, their handlers and their OpenAPI document.
 class OpenApiTest {
-    private static final List<String> PAGES =
-            List.of("get /", "get /console.css", "get /console.js", "get /favicon.ico");
+    private final JsonNode paths = OpenApiDocument.generate().get("paths");
+
+    /// The file is not generated, so that a role cannot change unnoticed.
+    @Test
+    void routesKeepTheirRoles() throws Exception {
+        List<String> pinned = Files.readAllLines(Path.of("src/test/resources/routes.txt"));
+        assertThat(AdminApi.ALL)
+                .map(route ->
+                        name(route)
+                                + " "
+                                + (route.has(AdminRoute.Trait.OPEN) ? "open" : route.role().text()))
+                .containsExactlyInAnyOrderElementsOf(pinned);
+        assertThat(AdminApi.ALL)
+                .filteredOn(route -> route.has(AdminRoute.Trait.OPEN_LOCALLY))
+                .containsExactly(AdminApi.GROUP_TRANSFER);
+    }
 
     @Test
-    void theDocumentHasAllRoutesWithTheirRoles() throws Exception {
-        Set<String> routes = new TreeSet<>();
-        AdminUsers users = new AdminUsers(null);
+    void aRequestFindsOnlyItsOwnRoute() {
+        for (AdminRoute<?, ?> route : AdminApi.ALL) {
+            String path = route.path().replaceAll("\\{\\w+}", "7");
+            assertThat(AdminApi.find(route.method(), path)).isSameAs(route);
+            assertThat(AdminApi.find(route.method(), path + "/x")).isNull();
+            assertThat(AdminApi.find("PUT", path)).isNull();
+        }
+        assertThat(AdminApi.find("POST", "/v1/users/")).isSameAs(AdminApi.USER_ADD);
+        assertThat(AdminApi.find("POST", "/v1/nodes//drain")).isNull();
+    }
+
+    @Test
+    void everyRouteHasExactlyOneHandler() {
+        List<String> served = new ArrayList<>();
+        var views =
+                (AdminRoutes.Views)
+                        Proxy.newProxyInstance(
+                                AdminRoutes.class.getClassLoader(),
+                                new Class<?>[] {AdminRoutes.Views.class},
+                                (_, _, _) -> null);
         new AdminRoutes(
-                        null,
+                        views,
                         null,
                         new SecurityService(1, null),
                         new NodesService(1, null),
                         new GroupsService(null),
                         new PlacementService(null, null),
                         new BackupsService(null),
-                        new UsersService(users),
+                        new UsersService(new AdminUsers(null)),
                         new UpgradeService(1, "", null),
                         new ChecksService(null))
-                .routing(recorder("", routes));
-        routes.removeAll(PAGES);
-
-        Set<String> documented = new TreeSet<>();
-        try (InputStream in = AdminRoutes.class.getResourceAsStream("openapi.json")) {
-            JsonNode paths = new ObjectMapper().readTree(in).get("paths");
-            paths.properties()
-                    .forEach(path ->
-                            path.getValue()
-                                    .properties()
-                                    .forEach(operation -> {
-                                        documented.add(operation.getKey() + " " + path.getKey());
-                                        Method method =
-                                                Method.create(
-                                                        operation
-                                                                .getKey()
-                                                                .toUpperCase(Locale.ROOT));
-                                        String example = path.getKey().replaceAll("\\{\\w+}", "7");
-                                        assertThat(
-                                                        operation
-                                                                .getValue()
-                                                                .path("x-role")
-                                                                .asText("viewer"))
-                                                .as(path.getKey())
-                                                .isEqualTo(
-                                                        AdminRole.requiredFor(method, example)
-                                                                .text());
-                                    }));
+                .routing(recorder(served));
+        List<String> expected =
+                new ArrayList<>(
+                        List.of(
+                                "/ GET",
+                                "/console.css GET",
+                                "/console.js GET",
+                                "/favicon.ico GET"));
+        for (AdminRoute<?, ?> route : AdminApi.ALL) {
+            expected.add(name(route));
+            if (route.has(AdminRoute.Trait.TRAILING_SLASH)) {
+                expected.add(route.path() + "/ " + route.method());
+            }
         }
-        assertThat(documented).isEqualTo(routes);
+        assertThat(served).containsExactlyInAnyOrderElementsOf(expected);
     }
 
-    /// Rules that record method and path of each route.
-    private static HttpRules recorder(String prefix, Set<String> routes) {
+    @Test
+    void theDocumentHasAllRoutesWithTheirRoles() {
+        for (AdminRoute<?, ?> route : AdminApi.ALL) {
+            JsonNode operation =
+                    paths.get(route.path()).get(route.method().toLowerCase(Locale.ROOT));
+            assertThat(operation.path("x-role").asText("viewer"))
+                    .as(name(route))
+                    .isEqualTo(route.role().text());
+        }
+    }
+
+    @Test
+    void theDocumentHasTheFieldsOfRequestsAndReplies() {
+        String schema = "/content/application~1json/schema";
+        JsonNode add = paths.get("/v1/users").get("post");
+        JsonNode request = add.at("/requestBody" + schema);
+        assertThat(request.get("required")).map(JsonNode::asText).containsExactly("name", "role");
+        assertThat(request.at("/properties/role/enum"))
+                .map(JsonNode::asText)
+                .containsExactly("viewer", "operator", "admin");
+        assertThat(add.at("/responses/200" + schema + "/properties").fieldNames())
+                .toIterable()
+                .containsExactly("name", "token");
+        assertThat(
+                        paths.get("/v1/groups/{group}/transfer")
+                                .at("/post/parameters")
+                                .findValuesAsText("name"))
+                .containsExactly("group", "to", "X-Quorate-Wish");
+    }
+
+    private static String name(AdminRoute<?, ?> route) {
+        return route.path() + " " + route.method();
+    }
+
+    /// Rules that record path and method of each handler.
+    private static HttpRules recorder(List<String> served) {
         InvocationHandler record =
                 (proxy, method, arguments) -> {
                     switch (method.getName()) {
-                        case "get", "post" ->
-                                routes.add(method.getName() + " " + path(prefix, arguments[0]));
+                        case "get" -> served.add(arguments[0] + " GET");
+                        case "route" -> served.add(arguments[1] + " " + arguments[0]);
                         case "register" -> {
-                            boolean hasPath = arguments[0] instanceof String;
-                            String inner = hasPath ? prefix + arguments[0] : prefix;
-                            for (HttpService service :
-                                    (HttpService[]) arguments[arguments.length - 1]) {
-                                service.routing(recorder(inner, routes));
+                            for (HttpService service : (HttpService[]) arguments[0]) {
+                                service.routing((HttpRules) proxy);
                             }
                         }
                         default -> throw new IllegalStateException("not recorded: " + method);
@@ -90,9 +135,5 @@ class OpenApiTest {
         return (HttpRules)
                 Proxy.newProxyInstance(
                         HttpRules.class.getClassLoader(), new Class<?>[] {HttpRules.class}, record);
-    }
-
-    private static String path(String prefix, Object path) {
-        return path.equals("/") && !prefix.isEmpty() ? prefix : prefix + path;
     }
 }

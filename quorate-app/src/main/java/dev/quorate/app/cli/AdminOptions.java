@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminToken;
@@ -103,7 +104,7 @@ final class AdminOptions {
     NodeReport report(AdminClient client, List<String> errors) {
         for (AdminEndpoint endpoint : cluster()) {
             try {
-                return client.status(endpoint);
+                return client.call(endpoint, AdminApi.STATUS);
             } catch (AdminClient.Refused e) {
                 errors.add(endpoint.url() + ": " + e.getMessage());
             } catch (IOException | IllegalArgumentException e) {

@@ -1,8 +1,12 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.BackupTarget;
+import dev.quorate.admin.http.AdminRequests.NoFields;
+import dev.quorate.admin.http.AdminRoute;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar;
@@ -10,8 +14,6 @@ import dev.quorate.app.output.ProgressBar.Progress;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -57,20 +59,24 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (cancels) {
-            return cancel(options, "cancel");
+            return cancel(options, AdminApi.BACKUP_CANCEL);
         }
         requireDirectory(spec);
+        String path = absolute(target);
+        BackupTarget body = new BackupTarget(path);
         if (stops) {
-            Map<String, String> fields = Map.of("directory", absolute(target));
-            Done done = options.first((client, node) -> client.changeBackups(node, "stop", fields));
+
+            Done done =
+                    options.first((client, node) -> client.call(node, AdminApi.ARCHIVE_STOP, body));
             options.print(done, done.done() + "\n");
             return 0;
         }
-        return run(options, isContinuous ? "archive" : "take", target, Map.of());
+        return run(
+                options, isContinuous ? AdminApi.ARCHIVE_START : AdminApi.BACKUP_TAKE, body, path);
     }
 
-    static int cancel(AdminOptions options, String verb) {
-        Done done = options.first((client, node) -> client.changeBackups(node, verb, Map.of()));
+    static int cancel(AdminOptions options, AdminRoute<NoFields, Done> route) {
+        Done done = options.first((client, node) -> client.call(node, route));
         options.print(done, done.done() + "\n");
         return 0;
     }
@@ -83,29 +89,25 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private static String absolute(Path directory) {
+    static String absolute(Path directory) {
         return directory.toAbsolutePath().normalize().toString();
     }
 
     /// Starts a job on the first node that answers, and waits for its end.
     ///
-    /// @param verb `take`, `archive` or `restore`
-    /// @param more fields of the request beside the directory
-    static int run(AdminOptions options, String verb, Path directory, Map<String, String> more) {
-        String path = absolute(directory);
-        Map<String, String> fields = new TreeMap<>(more);
-        fields.put("directory", path);
+    /// @param path the directory in the request
+    static <Q> int run(AdminOptions options, AdminRoute<Q, Done> route, Q body, String path) {
         AdminEndpoint node =
                 options.first((client, endpoint) -> {
-                    client.changeBackups(endpoint, verb, fields);
+                    client.call(endpoint, route, body);
                     return endpoint;
                 });
         try (AdminClient client = new AdminClient()) {
-            BackupProgress progress = client.backups(node);
+            BackupProgress progress = client.call(node, AdminApi.BACKUPS);
             try (ProgressBar bar = new ProgressBar(options.errors())) {
                 while (progress.isRunning()) {
                     LockSupport.parkNanos(PAUSE_NANOS);
-                    progress = client.backups(node);
+                    progress = client.call(node, AdminApi.BACKUPS);
                     if (ProgressBar.isTerminal() && !options.isJson()) {
                         bar.show(
                                 new Progress(

@@ -1,5 +1,10 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.CaSource;
+import dev.quorate.admin.http.AdminRequests.KeyRevocation;
+import dev.quorate.admin.http.AdminRequests.NoFields;
+import dev.quorate.admin.http.AdminRoute;
 import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
@@ -11,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,7 +52,8 @@ public final class CertCommand {
         public Integer call() {
             List<String> errors = new ArrayList<>();
             List<SecurityDocument> documents =
-                    options.all((client, endpoint) -> client.security(endpoint), errors);
+                    options.all(
+                            (client, endpoint) -> client.call(endpoint, AdminApi.SECURITY), errors);
             options.print(documents, SecurityTables.certificates(documents, errors));
             return 0;
         }
@@ -122,7 +127,7 @@ public final class CertCommand {
             List<String> errors = new ArrayList<>();
             List<Done> done =
                     options.all(
-                            (client, endpoint) -> client.change(endpoint, "/renew", Map.of()),
+                            (client, endpoint) -> client.call(endpoint, AdminApi.CERTIFICATE_RENEW),
                             errors);
             StringBuilder lines = new StringBuilder();
             done.forEach(one -> lines.append(one.done()).append('\n'));
@@ -190,25 +195,25 @@ public final class CertCommand {
             switch (step) {
                 case STATUS -> {
                     SecurityDocument document =
-                            options.first((client, endpoint) -> client.security(endpoint));
+                            options.first(
+                                    (client, endpoint) -> client.call(endpoint, AdminApi.SECURITY));
                     options.print(document.trust(), SecurityTables.trust(document.trust()));
                 }
                 case STAGE ->
                         change(
-                                "/ca/stage",
-                                authority == null
-                                        ? Map.of()
-                                        : Map.of(
-                                                "directory",
-                                                authority.toAbsolutePath().toString()));
-                case FINALIZE -> change("/ca/finalize", Map.of());
-                case ABANDON -> change("/ca/abandon", Map.of());
+                                AdminApi.CA_STAGE,
+                                new CaSource(
+                                        authority == null
+                                                ? null
+                                                : authority.toAbsolutePath().toString()));
+                case FINALIZE -> change(AdminApi.CA_FINALIZE, new NoFields());
+                case ABANDON -> change(AdminApi.CA_ABANDON, new NoFields());
             }
             return 0;
         }
 
-        private void change(String path, Map<String, Object> fields) {
-            Done done = options.first((client, endpoint) -> client.change(endpoint, path, fields));
+        private <Q> void change(AdminRoute<Q, Done> route, Q body) {
+            Done done = options.first((client, endpoint) -> client.call(endpoint, route, body));
             options.print(done, done.done() + "\n");
         }
     }
@@ -243,13 +248,13 @@ public final class CertCommand {
 
         @Override
         public Integer call() {
-            Map<String, Object> fields = Map.of("node", node, "reason", reason, "force", force);
+            KeyRevocation body = new KeyRevocation(node, reason, force);
             Done done =
                     options.first((client, endpoint) -> {
-                        if (client.security(endpoint).nodeId() == node) {
+                        if (client.call(endpoint, AdminApi.SECURITY).nodeId() == node) {
                             throw new IOException("node " + node + " cannot revoke itself");
                         }
-                        return client.change(endpoint, "/revoke", fields);
+                        return client.call(endpoint, AdminApi.KEY_REVOKE, body);
                     });
             options.print(done, done.done() + "\n");
             return 0;

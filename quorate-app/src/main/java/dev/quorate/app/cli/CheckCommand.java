@@ -1,6 +1,8 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.CheckSelection;
+import dev.quorate.admin.http.AdminRequests.RepairSelection;
 import dev.quorate.admin.http.ChecksDocument;
 import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
 import dev.quorate.app.cluster.CommandFailure;
@@ -9,7 +11,6 @@ import dev.quorate.app.output.ProgressBar;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -86,7 +87,7 @@ public final class CheckCommand implements Callable<Integer> {
         if (repair == null) {
             latest =
                     options.first((client, node) ->
-                            client.check(node, "start", Map.of("groups", groups)));
+                            client.call(node, AdminApi.CHECK_START, new CheckSelection(groups)));
             groups = groups.isEmpty() ? ids(_ -> true) : groups;
         } else {
             repaired = startRepair(repair.from);
@@ -105,7 +106,7 @@ public final class CheckCommand implements Callable<Integer> {
     private List<Long> startRepair(long from) {
         List<Long> chosen = groups;
         if (groups.isEmpty()) {
-            latest = options.first(AdminClient::checks);
+            latest = options.first((client, endpoint) -> client.call(endpoint, AdminApi.CHECKS));
             groups = ids(group -> !group.mismatches().isEmpty());
             chosen = ids(group -> !group.mismatches().isEmpty() && group.replicas().contains(from));
         }
@@ -117,8 +118,8 @@ public final class CheckCommand implements Callable<Integer> {
                             : "Node %d has no replica of the groups that differ: %s. Choose another node."
                                     .formatted(from, groups));
         }
-        Map<String, Object> fields = Map.of("groups", chosen, "from", from);
-        latest = options.first((client, node) -> client.check(node, "repair", fields));
+        RepairSelection body = new RepairSelection(chosen, from);
+        latest = options.first((client, node) -> client.call(node, AdminApi.CHECK_REPAIR, body));
         return chosen;
     }
 
@@ -132,7 +133,8 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private ProgressBar.Progress progress() {
-        ChecksDocument next = options.first(AdminClient::checks);
+        ChecksDocument next =
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.CHECKS));
         // a node that has not applied the request yet has the results of an earlier check
         if (next.index() >= latest.index()) {
             latest = next;

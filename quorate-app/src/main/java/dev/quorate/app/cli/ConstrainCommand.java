@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.GroupConditions;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,17 +45,17 @@ final class ConstrainCommand implements Callable<Integer> {
         if (none != conditions.isEmpty()) {
             throw new CommandFailure("Give either conditions, such as zone=a, or --none.");
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("conditions", String.join(" ", conditions));
+        Long number = null;
         if (!group.equals("all")) {
             if (!group.matches("\\d{1,9}")) {
                 throw new CommandFailure("\"" + group + "\" is not a group's number or \"all\".");
             }
-            fields.put("group", Long.valueOf(group));
+            number = Long.valueOf(group);
         }
+        GroupConditions body = new GroupConditions(number, String.join(" ", conditions));
         Done done =
-                options.first((client, endpoint) ->
-                        client.changePlacement(endpoint, "/constraints", fields));
+                options.first(
+                        (client, endpoint) -> client.call(endpoint, AdminApi.CONSTRAIN, body));
         options.print(done, done.done() + "\n");
         return 0;
     }

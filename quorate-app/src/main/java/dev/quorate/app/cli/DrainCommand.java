@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,9 +42,8 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Done done =
-                options.first((client, endpoint) ->
-                        client.changeNode(endpoint, node, ends ? "undrain" : "drain", Map.of()));
+        var route = ends ? AdminApi.NODE_UNDRAIN : AdminApi.NODE_DRAIN;
+        Done done = options.first((client, endpoint) -> client.call(endpoint, route.at(node)));
         if (!ends) {
             options.await(
                     timeout,
@@ -61,7 +60,8 @@ public final class DrainCommand implements Callable<Integer> {
     }
 
     private Progress progress() {
-        NodesDocument document = options.first((client, endpoint) -> client.nodes(endpoint));
+        NodesDocument document =
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES));
         int leads =
                 document.nodes().stream()
                         .filter(one -> one.id() == node)

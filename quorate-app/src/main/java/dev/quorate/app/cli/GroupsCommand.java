@@ -1,5 +1,10 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.MergeTarget;
+import dev.quorate.admin.http.AdminRequests.MoveRange;
+import dev.quorate.admin.http.AdminRequests.NoFields;
+import dev.quorate.admin.http.AdminRoute;
 import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
@@ -41,7 +46,9 @@ public final class GroupsCommand implements Callable<Integer> {
     private static int list(AdminOptions options) {
         // only one node knows the load
         List<GroupsDocument> documents =
-                options.all((client, endpoint) -> client.groups(endpoint), new ArrayList<>());
+                options.all(
+                        (client, endpoint) -> client.call(endpoint, AdminApi.GROUPS),
+                        new ArrayList<>());
         GroupsDocument document =
                 documents.stream()
                         .filter(GroupsDocument::hasLoad)
@@ -144,16 +151,13 @@ public final class GroupsCommand implements Callable<Integer> {
     ///
     /// @param remaining what `--wait` waits for
     /// @return whether it was waited for
-    private static boolean change(
+    private static <Q> boolean change(
             AdminOptions options,
             WaitOptions wait,
-            long group,
-            String verb,
-            Map<String, Object> fields,
+            AdminRoute<Q, Done> route,
+            Q body,
             Remaining remaining) {
-        Done done =
-                options.first(
-                        (client, endpoint) -> client.changeGroup(endpoint, group, verb, fields));
+        Done done = options.first((client, endpoint) -> client.call(endpoint, route, body));
         if (!wait.waits()) {
             options.print(done, done.done() + "\n");
             return false;
@@ -174,7 +178,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private static GroupsDocument groups(AdminOptions options) {
-        return options.first((client, endpoint) -> client.groups(endpoint));
+        return options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));
     }
 
     private static int done(AdminOptions options, String sentence) {
@@ -212,7 +216,12 @@ public final class GroupsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            if (change(options, wait, group, "split", Map.of(), this::remaining)) {
+            if (change(
+                    options,
+                    wait,
+                    AdminApi.GROUP_SPLIT.at(group),
+                    new NoFields(),
+                    this::remaining)) {
                 return done(
                         options,
                         "Group %d has half of the vShards of group %d.".formatted(created, group));
@@ -252,7 +261,7 @@ public final class GroupsCommand implements Callable<Integer> {
             return done(
                     options,
                     options.first((client, endpoint) ->
-                                    client.changeGroup(endpoint, group, "abort", Map.of()))
+                                    client.call(endpoint, AdminApi.GROUP_ABORT.at(group)))
                             .done());
         }
     }
@@ -280,7 +289,12 @@ public final class GroupsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            if (!change(options, wait, group, "merge", Map.of("into", into), this::remaining)) {
+            if (!change(
+                    options,
+                    wait,
+                    AdminApi.GROUP_MERGE.at(group),
+                    new MergeTarget(into),
+                    this::remaining)) {
                 return 0;
             }
             return done(
@@ -336,15 +350,13 @@ public final class GroupsCommand implements Callable<Integer> {
             }
             int first = Integer.parseInt(range.group(1));
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
-            Map<String, Object> fields = Map.of("first", first, "last", last);
-            String verb = cancel ? "cancel" : "take";
+            var route = cancel ? AdminApi.GROUP_CANCEL : AdminApi.GROUP_TAKE;
             boolean waited =
                     change(
                             options,
                             wait,
-                            target,
-                            verb,
-                            fields,
+                            route.at(target),
+                            new MoveRange(first, last),
                             document -> remaining(document, first, last));
             return waited ? result(first, last) : 0;
         }
@@ -359,7 +371,8 @@ public final class GroupsCommand implements Callable<Integer> {
 
         private int result(int first, int last) {
             List<Long> owners =
-                    options.first((client, endpoint) -> client.vshards(endpoint)).groups();
+                    options.first((client, endpoint) -> client.call(endpoint, AdminApi.VSHARDS))
+                            .groups();
             long arrived =
                     owners.subList(first, last + 1).stream().filter(one -> one == target).count();
             String sentence =

@@ -1,7 +1,6 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ClusterInfo;
-import dev.quorate.admin.http.ReportJson;
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.app.output.ClusterHealth;
 import dev.quorate.app.output.ClusterHealth.Answer;
 import java.time.Duration;
@@ -35,11 +34,9 @@ public final class HealthCommand implements Callable<Integer> {
                 options.all(
                         (client, node) ->
                                 new Answer(
-                                        client.status(node),
-                                        ReportJson.read(
-                                                client.text(node, "/v1/cluster-info"),
-                                                ClusterInfo.class),
-                                        client.text(node, "/metrics")),
+                                        client.call(node, AdminApi.STATUS),
+                                        client.call(node, AdminApi.CLUSTER_INFO),
+                                        client.text(node, AdminApi.METRICS)),
                         errors,
                         TIMEOUT);
         ClusterHealth health = ClusterHealth.of(answers, errors, Instant.now());

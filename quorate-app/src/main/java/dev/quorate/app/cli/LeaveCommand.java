@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -53,11 +53,12 @@ public final class LeaveCommand implements Callable<Integer> {
         Long asked = node;
         long leaving =
                 asked == null
-                        ? options.first((client, endpoint) -> client.nodes(endpoint)).seenBy()
+                        ? options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES))
+                                .seenBy()
                         : asked;
         Done done =
                 options.first((client, endpoint) ->
-                        client.changeNode(endpoint, leaving, "leave", Map.of()));
+                        client.call(endpoint, AdminApi.NODE_LEAVE.at(leaving)));
         if (noWait) {
             options.print(done, done.done() + "\n");
             return 0;
@@ -87,7 +88,8 @@ public final class LeaveCommand implements Callable<Integer> {
     /// stopped, and a mark in its directory shows whether that was because it has left.
     private Optional<NodesDocument.Node> find(long leaving) {
         try {
-            NodesDocument document = options.first((client, endpoint) -> client.nodes(endpoint));
+            NodesDocument document =
+                    options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES));
             return document.nodes().stream().filter(one -> one.id() == leaving).findFirst();
         } catch (CommandFailure e) {
             if (options.hasLeft()) {

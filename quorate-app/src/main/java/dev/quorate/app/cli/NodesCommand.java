@@ -1,5 +1,8 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.NodeLabels;
+import dev.quorate.admin.http.AdminRequests.NodeRemoval;
 import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.output.SecurityTables;
@@ -36,7 +39,8 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     private static int list(AdminOptions options) {
-        NodesDocument document = options.first((client, endpoint) -> client.nodes(endpoint));
+        NodesDocument document =
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES));
         options.print(document, table(document));
         return 0;
     }
@@ -110,12 +114,10 @@ public final class NodesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("reason", reason);
-            fields.put("force", force);
+            NodeRemoval body = new NodeRemoval(reason, force);
             Done done =
                     options.first((client, endpoint) ->
-                            client.changeNode(endpoint, node, "remove", fields));
+                            client.call(endpoint, AdminApi.NODE_REMOVE.at(node), body));
             options.print(done, done.done() + "\n");
             return 0;
         }
@@ -146,7 +148,10 @@ public final class NodesCommand implements Callable<Integer> {
         public Integer call() {
             Done done =
                     options.first((client, endpoint) ->
-                            client.changeNode(endpoint, node, "label", Map.of("labels", labels)));
+                            client.call(
+                                    endpoint,
+                                    AdminApi.NODE_LABEL.at(node),
+                                    new NodeLabels(labels)));
             options.print(done, done.done() + "\n");
             return 0;
         }
@@ -164,7 +169,7 @@ public final class NodesCommand implements Callable<Integer> {
         public Integer call() {
             Done done =
                     options.first((client, endpoint) ->
-                            client.changeNode(endpoint, node, "stay", Map.of()));
+                            client.call(endpoint, AdminApi.NODE_STAY.at(node)));
             options.print(done, done.done() + "\n");
             return 0;
         }

@@ -1,12 +1,15 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.PlanShifts;
+import dev.quorate.admin.http.AdminRequests.RebalanceMode;
+import dev.quorate.admin.http.AdminRoute;
 import dev.quorate.admin.http.PlanDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.SecurityTables;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,8 +46,7 @@ public final class RebalanceCommand implements Callable<Integer> {
     private static PlanDocument plan(AdminOptions options) {
         List<PlanDocument> plans =
                 options.all(
-                        (client, endpoint) ->
-                                client.placement(endpoint, "/plan", PlanDocument.class),
+                        (client, endpoint) -> client.call(endpoint, AdminApi.PLAN),
                         new ArrayList<>());
         for (PlanDocument plan : plans) {
             if (plan.known()) {
@@ -84,9 +86,8 @@ public final class RebalanceCommand implements Callable<Integer> {
         return "g" + shift.to() + (shift.merge() ? " (merge)" : "");
     }
 
-    private static int change(AdminOptions options, String path, Object body) {
-        Done done =
-                options.first((client, endpoint) -> client.changePlacement(endpoint, path, body));
+    private static <Q> int change(AdminOptions options, AdminRoute<Q, Done> route, Q body) {
+        Done done = options.first((client, endpoint) -> client.call(endpoint, route, body));
         options.print(done, done.done() + "\n");
         return 0;
     }
@@ -115,7 +116,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return change(options, "/plan", plan(options));
+            return change(options, AdminApi.PLAN_APPLY, new PlanShifts(plan(options).shifts()));
         }
     }
 
@@ -126,7 +127,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return change(options, "/automatic", Map.of("automatic", true));
+            return change(options, AdminApi.REBALANCE_MODE, new RebalanceMode(true));
         }
     }
 
@@ -137,7 +138,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return change(options, "/automatic", Map.of("automatic", false));
+            return change(options, AdminApi.REBALANCE_MODE, new RebalanceMode(false));
         }
     }
 }

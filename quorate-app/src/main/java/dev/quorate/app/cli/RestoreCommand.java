@@ -2,11 +2,12 @@ package dev.quorate.app.cli;
 
 import dev.quorate.admin.backup.BackupReport;
 import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -77,20 +78,21 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (cancels) {
-            return BackupCommand.cancel(options, "cancel-restore");
+            return BackupCommand.cancel(options, AdminApi.RESTORE_CANCEL);
         }
         BackupCommand.requireDirectory(spec);
         if (onlyVerifies) {
             verify();
             return 0;
         }
-        Map<String, String> fields =
+        String time =
                 switch (point) {
-                    case RestorePoint.LastBackup _ -> Map.of();
-                    case RestorePoint.Latest _ -> Map.of("at", RestorePoint.LATEST);
-                    case RestorePoint.At(Instant moment) -> Map.of("at", moment.toString());
+                    case RestorePoint.LastBackup _ -> null;
+                    case RestorePoint.Latest _ -> RestorePoint.LATEST;
+                    case RestorePoint.At(Instant moment) -> moment.toString();
                 };
-        return BackupCommand.run(options, "restore", source, fields);
+        String path = BackupCommand.absolute(source);
+        return BackupCommand.run(options, AdminApi.RESTORE, new RestoreSource(path, time), path);
     }
 
     private void verify() throws IOException {

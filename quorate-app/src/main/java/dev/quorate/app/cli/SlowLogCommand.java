@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.SlowLogDocument;
 import dev.quorate.admin.http.SlowLogDocument.SlowCommand;
 import dev.quorate.app.output.SecurityTables;
@@ -33,7 +34,7 @@ public final class SlowLogCommand implements Callable<Integer> {
     public Integer call() {
         List<String> errors = new ArrayList<>();
         List<SlowLogDocument> answers =
-                options.all((client, endpoint) -> client.slowLog(endpoint), errors);
+                options.all((client, endpoint) -> client.call(endpoint, AdminApi.SLOW_LOG), errors);
         options.print(answers, table(answers, errors));
         return 0;
     }

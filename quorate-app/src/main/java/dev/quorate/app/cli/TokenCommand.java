@@ -1,12 +1,14 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.TokenRevocation;
+import dev.quorate.admin.http.AdminRequests.TokenValidity;
 import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.admin.http.SecurityDocument.NewToken;
 import dev.quorate.app.output.SecurityTables;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +46,12 @@ public final class TokenCommand {
 
         @Override
         public Integer call() {
-            NewToken made = options.first((client, endpoint) -> client.createToken(endpoint, ttl));
+            NewToken made =
+                    options.first((client, endpoint) ->
+                            client.call(
+                                    endpoint,
+                                    AdminApi.TOKEN_CREATE,
+                                    new TokenValidity(ttl.toSeconds())));
             options.print(made, made.token() + "\n");
             return 0;
         }
@@ -58,7 +65,8 @@ public final class TokenCommand {
         @Override
         public Integer call() {
             List<SecurityDocument.Token> tokens =
-                    options.first((client, endpoint) -> client.security(endpoint)).tokens();
+                    options.first((client, endpoint) -> client.call(endpoint, AdminApi.SECURITY))
+                            .tokens();
             options.print(tokens, SecurityTables.tokens(tokens));
             return 0;
         }
@@ -80,7 +88,7 @@ public final class TokenCommand {
         public Integer call() {
             Done done =
                     options.first((client, endpoint) ->
-                            client.change(endpoint, "/tokens/revoke", Map.of("id", id)));
+                            client.call(endpoint, AdminApi.TOKEN_REVOKE, new TokenRevocation(id)));
             options.print(done, done.done() + "\n");
             return 0;
         }

@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.ActionResult;
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
@@ -71,7 +72,7 @@ public final class TransferCommand implements Callable<Integer> {
         List<String> errors = new ArrayList<>();
         for (AdminEndpoint endpoint : options.cluster()) {
             try {
-                if (client.status(endpoint).nodeId() == leader) {
+                if (client.call(endpoint, AdminApi.STATUS).nodeId() == leader) {
                     return endpoint;
                 }
             } catch (IOException | IllegalArgumentException e) {

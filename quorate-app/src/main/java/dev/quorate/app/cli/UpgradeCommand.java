@@ -1,5 +1,7 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.UpgradeMode;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.admin.http.UpgradeService.Support;
 import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
@@ -39,7 +41,9 @@ public final class UpgradeCommand {
         @Override
         public Integer call() {
             List<UpgradeDocument> answers =
-                    options.all((client, node) -> client.upgrade(node), new ArrayList<>());
+                    options.all(
+                            (client, node) -> client.call(node, AdminApi.UPGRADE),
+                            new ArrayList<>());
             options.print(answers, table(answers));
             return 0;
         }
@@ -56,7 +60,8 @@ public final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            Done done = options.first((client, node) -> client.finalizeUpgrade(node));
+            Done done =
+                    options.first((client, node) -> client.call(node, AdminApi.UPGRADE_FINALIZE));
             options.print(done, done.done() + "\n");
             return 0;
         }
@@ -74,7 +79,9 @@ public final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            Done done = options.first((client, node) -> client.upgradeMode(node, mode));
+            Done done =
+                    options.first((client, node) ->
+                            client.call(node, AdminApi.UPGRADE_MODE, new UpgradeMode(mode)));
             options.print(done, done.done() + "\n");
             return 0;
         }

@@ -1,14 +1,14 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests.UserDetails;
 import dev.quorate.admin.http.AdminRole;
 import dev.quorate.admin.http.AdminUsers.User;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.admin.http.UsersService.NewUser;
 import dev.quorate.app.output.SecurityTables;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,13 +58,10 @@ public final class UserCommand {
 
         @Override
         public Integer call() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", name);
-            fields.put("role", role.text());
-            if (certificate != null) {
-                fields.put("certificate", certificate);
-            }
-            NewUser made = options.first((client, endpoint) -> client.addUser(endpoint, fields));
+            UserDetails body = new UserDetails(name, role, certificate);
+            NewUser made =
+                    options.first(
+                            (client, endpoint) -> client.call(endpoint, AdminApi.USER_ADD, body));
             options.print(
                     made,
                     made.token().isEmpty()
@@ -81,7 +78,9 @@ public final class UserCommand {
 
         @Override
         public Integer call() {
-            List<User> users = options.first((client, endpoint) -> client.users(endpoint)).users();
+            List<User> users =
+                    options.first((client, endpoint) -> client.call(endpoint, AdminApi.USERS))
+                            .users();
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("USER", "ROLE", "CREDENTIAL"));
             for (User user : users) {
@@ -102,7 +101,9 @@ public final class UserCommand {
 
         @Override
         public Integer call() {
-            Done done = options.first((client, endpoint) -> client.removeUser(endpoint, name));
+            Done done =
+                    options.first((client, endpoint) ->
+                            client.call(endpoint, AdminApi.USER_REMOVE.at(name)));
             options.print(done, done.done() + "\n");
             return 0;
         }

@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.VShardsDocument;
 import dev.quorate.admin.http.VShardsDocument.Load;
@@ -59,7 +60,9 @@ public final class VShardsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<VShardsDocument> documents =
-                options.all((client, endpoint) -> client.vshards(endpoint), new ArrayList<>());
+                options.all(
+                        (client, endpoint) -> client.call(endpoint, AdminApi.VSHARDS),
+                        new ArrayList<>());
         VShardsDocument vshards =
                 documents.stream()
                         .filter(one -> one.loads() != null)
@@ -70,7 +73,8 @@ public final class VShardsCommand implements Callable<Integer> {
                     "No node that was asked has the load. Ask the leader of group 0, with --admin"
                             + " or --dir, a few seconds after its election.");
         }
-        GroupsDocument groups = options.first((client, endpoint) -> client.groups(endpoint));
+        GroupsDocument groups =
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));
         Listing listing = new Listing(selected(rows(vshards, groups), group, busiest));
         options.print(
                 listing,

@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.WhatIfDocument;
 import dev.quorate.app.output.SecurityTables;
 import java.net.URLEncoder;
@@ -42,10 +43,7 @@ public final class WhatIfCommand implements Runnable {
                 WhatIfDocument.of(
                         options.all(
                                 (client, endpoint) ->
-                                        client.placement(
-                                                endpoint,
-                                                "/what-if?" + query,
-                                                WhatIfDocument.class),
+                                        client.call(endpoint, AdminApi.WHAT_IF.query(query)),
                                 errors));
         options.print(forecast, text(forecast));
         return forecast.blocked().isEmpty() ? 0 : BLOCKED;

@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.DecisionsDocument;
 import dev.quorate.admin.http.DecisionsDocument.Decided;
 import dev.quorate.app.cluster.CommandFailure;
@@ -41,8 +42,7 @@ public final class WhyCommand implements Callable<Integer> {
                     "\"%s\" is not a group (g3), a vShard (v17) or a node (n2).".formatted(asked));
         }
         DecisionsDocument all =
-                options.first((client, endpoint) ->
-                        client.placement(endpoint, "/decisions", DecisionsDocument.class));
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.DECISIONS));
         DecisionsDocument found =
                 asked == null
                         ? all

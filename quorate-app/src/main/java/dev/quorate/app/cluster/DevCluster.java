@@ -1,5 +1,6 @@
 package dev.quorate.app.cluster;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
@@ -123,7 +124,8 @@ public final class DevCluster implements AutoCloseable {
                         "Node " + node.id() + " ended while it started:\n" + process.lastOutput());
             }
             try {
-                NodeReport report = client.status(new AdminEndpoint(node.admin(), null));
+                NodeReport report =
+                        client.call(new AdminEndpoint(node.admin(), null), AdminApi.STATUS);
                 if (!report.ready() || report.leaderless() > 0) {
                     return "node " + node.id() + " is not ready: " + report.cause();
                 }

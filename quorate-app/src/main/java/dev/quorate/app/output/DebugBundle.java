@@ -1,5 +1,6 @@
 package dev.quorate.app.output;
 
+import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminToken;
@@ -119,7 +120,7 @@ public final class DebugBundle {
         AdminEndpoint endpoint = source.endpoint();
         NodesDocument known;
         try {
-            known = client.nodes(endpoint);
+            known = client.call(endpoint, AdminApi.NODES);
         } catch (IOException | IllegalArgumentException e) {
             missing.add(String.valueOf(e.getMessage()));
             addStopped(source);
@@ -131,19 +132,25 @@ public final class DebugBundle {
         }
         known.nodes().forEach(node -> others.putIfAbsent(node.id(), node.admin()));
         put(name, "nodes.json", () -> ReportJson.write(known));
-        put(name, "status.json", () -> client.text(endpoint, "/v1/status"));
-        put(name, "cluster-info.json", () -> client.text(endpoint, "/v1/cluster-info"));
-        put(name, "groups.json", () -> client.text(endpoint, "/v1/groups"));
-        put(name, "vshards.json", () -> client.text(endpoint, "/v1/vshards"));
-        put(name, "decisions.json", () -> client.text(endpoint, "/v1/placement/decisions"));
-        put(name, "plan.json", () -> client.text(endpoint, "/v1/placement/plan"));
-        put(name, "upgrade.json", () -> client.text(endpoint, "/v1/upgrade"));
-        put(name, "backups.json", () -> client.text(endpoint, "/v1/backups"));
-        put(name, "metrics.txt", () -> client.text(endpoint, "/metrics"));
-        put(name, "certificates.json", () -> certificates(client.security(endpoint)));
-        put(name, "slowlog.json", () -> ReportJson.write(client.slowLog(endpoint).withoutData()));
+        put(name, "status.json", () -> client.text(endpoint, AdminApi.STATUS));
+        put(name, "cluster-info.json", () -> client.text(endpoint, AdminApi.CLUSTER_INFO));
+        put(name, "groups.json", () -> client.text(endpoint, AdminApi.GROUPS));
+        put(name, "vshards.json", () -> client.text(endpoint, AdminApi.VSHARDS));
+        put(name, "decisions.json", () -> client.text(endpoint, AdminApi.DECISIONS));
+        put(name, "plan.json", () -> client.text(endpoint, AdminApi.PLAN));
+        put(name, "upgrade.json", () -> client.text(endpoint, AdminApi.UPGRADE));
+        put(name, "backups.json", () -> client.text(endpoint, AdminApi.BACKUPS));
+        put(name, "metrics.txt", () -> client.text(endpoint, AdminApi.METRICS));
+        put(
+                name,
+                "certificates.json",
+                () -> certificates(client.call(endpoint, AdminApi.SECURITY)));
+        put(
+                name,
+                "slowlog.json",
+                () -> ReportJson.write(client.call(endpoint, AdminApi.SLOW_LOG).withoutData()));
         try {
-            add(name, client.diagnostics(endpoint));
+            add(name, client.call(endpoint, AdminApi.DIAGNOSTICS));
         } catch (IOException e) {
             missing.add(name + ": " + e.getMessage());
         }

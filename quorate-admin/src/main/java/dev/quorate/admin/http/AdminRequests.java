@@ -1,0 +1,166 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.types.VShardId;
+import java.io.IOException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The bodies of requests to the admin interface. A field that is absent is null; the handler
+/// refuses a request without a required one.
+public final class AdminRequests {
+    private AdminRequests() {}
+
+    /// Describes a field in the OpenAPI document.
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    public @interface Doc {
+        /// The description.
+        String value();
+
+        /// Whether a request must have the field.
+        boolean required() default false;
+
+        /// The allowed values; empty for any.
+        String[] choices() default {};
+    }
+
+    /// Body of the routes that need none.
+    public record NoFields() {}
+
+    /// Body of [AdminApi#NODE_LABEL].
+    public record NodeLabels(
+            @Doc(value = "such as zone; an empty value removes the label", required = true)
+                    @Nullable Map<String, String> labels) {}
+
+    /// Body of [AdminApi#NODE_REMOVE].
+    public record NodeRemoval(
+            @Doc("for the log") @Nullable String reason,
+            @Doc("even if a group loses its majority") @Nullable Boolean force) {}
+
+    /// Body of [AdminApi#GROUP_MERGE].
+    public record MergeTarget(
+            @Doc(value = "group that gets the vShards", required = true) @Nullable Long into) {}
+
+    /// Body of [AdminApi#GROUP_TAKE], [AdminApi#GROUP_CANCEL].
+    public record MoveRange(
+            @Doc(value = "vShard", required = true) @Nullable Integer first,
+            @Doc("last vShard of a range") @Nullable Integer last) {
+        int begin() throws IOException {
+            if (first == null || first < 0 || first >= VShardId.COUNT) {
+                throw new IOException("\"first\" must be a vShard, 0 to 1023.");
+            }
+            return first;
+        }
+
+        int end() throws IOException {
+            int end = last == null ? begin() : last;
+            if (end < begin() || end >= VShardId.COUNT) {
+                throw new IOException("\"last\" must be a vShard, from \"first\" to 1023.");
+            }
+            return end;
+        }
+    }
+
+    /// Body of [AdminApi#PLAN_APPLY].
+    public record PlanShifts(
+            @Doc(value = "those of a plan as read", required = true)
+                    List<PlanDocument.Shift> shifts) {
+        public PlanShifts {
+            shifts = List.copyOf(shifts);
+        }
+    }
+
+    /// Body of [AdminApi#CONSTRAIN].
+    public record GroupConditions(
+            @Doc("missing for all groups") @Nullable Long group,
+            @Doc("such as zone=a,b disk!=slow; empty for none") @Nullable String conditions) {}
+
+    /// Body of [AdminApi#REBALANCE_MODE].
+    public record RebalanceMode(
+            @Doc(value = "whether vShards move by load", required = true) boolean automatic) {}
+
+    /// Body of [AdminApi#BACKUP_TAKE], [AdminApi#ARCHIVE_START], [AdminApi#ARCHIVE_STOP].
+    public record BackupTarget(
+            @Doc(value = "absolute path; for a backup, a new or empty directory", required = true)
+                    @Nullable String directory) {
+        Path path() throws IOException {
+            if (directory == null || directory.isBlank()) {
+                throw new IOException("\"directory\" is missing.");
+            }
+            return Path.of(directory);
+        }
+    }
+
+    /// Body of [AdminApi#RESTORE].
+    public record RestoreSource(
+            @Doc(value = "absolute path of the backup", required = true) @Nullable String directory,
+            @Doc("A time as in RFC 3339, or `latest`.") @Nullable String at) {
+        Path path() throws IOException {
+            return new BackupTarget(directory).path();
+        }
+
+        RestorePoint point() throws IOException {
+            try {
+                return switch (at) {
+                    case null -> new RestorePoint.LastBackup();
+                    case RestorePoint.LATEST -> new RestorePoint.Latest();
+                    default -> new RestorePoint.At(Instant.parse(at));
+                };
+            } catch (DateTimeParseException invalid) {
+                throw new IOException("\"at\" is no time such as 2026-01-05T14:02:59Z.", invalid);
+            }
+        }
+    }
+
+    /// Body of [AdminApi#USER_ADD].
+    public record UserDetails(
+            @Doc(value = "letters, digits, dots, hyphens, underscores", required = true)
+                    @Nullable String name,
+            @Doc(value = "what the user may do", required = true) @Nullable AdminRole role,
+            @Doc("subject of a client certificate, instead of a token")
+                    @Nullable String certificate) {}
+
+    /// Body of [AdminApi#CA_STAGE].
+    public record CaSource(
+            @Doc("a new authority's directory; one is created if absent")
+                    @Nullable String directory) {}
+
+    /// Body of [AdminApi#KEY_REVOKE].
+    public record KeyRevocation(
+            @Doc(value = "number of the node", required = true) @Nullable Long node,
+            @Doc("for the log") @Nullable String reason,
+            @Doc("even if a group loses its majority") @Nullable Boolean force) {}
+
+    /// Body of [AdminApi#TOKEN_CREATE].
+    public record TokenValidity(@Doc("validity; one hour if absent") @Nullable Long seconds) {}
+
+    /// Body of [AdminApi#TOKEN_REVOKE].
+    public record TokenRevocation(
+            @Doc(value = "the first digits of the token's id", required = true)
+                    @Nullable String id) {}
+
+    /// Body of [AdminApi#CHECK_START].
+    public record CheckSelection(@Doc("numbers of the groups") @Nullable List<Long> groups) {}
+
+    /// Body of [AdminApi#CHECK_REPAIR].
+    public record RepairSelection(
+            @Doc(value = "numbers of the groups", required = true) @Nullable List<Long> groups,
+            @Doc(value = "node whose replicas are right", required = true) @Nullable Long from) {}
+
+    /// Body of [AdminApi#UPGRADE_MODE].
+    public record UpgradeMode(
+            @Doc(
+                            value = "who finalizes upgrades",
+                            required = true,
+                            choices = {"auto", "manual"})
+                    @Nullable String finalizes) {}
+}

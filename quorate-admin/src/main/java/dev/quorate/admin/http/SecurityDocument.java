@@ -66,7 +66,8 @@ public record SecurityDocument(
     public record Done(String done) {}
 
     /// An error, as a sentence.
-    public record Problem(String error) {}
+    public record Problem(
+            @AdminRequests.Doc(value = "the message", required = true) String error) {}
 
     /// Converts a node's report.
     static SecurityDocument of(

@@ -96,6 +96,9 @@ class OpenApiTest {
     @Test
     void theDocumentHasTheFieldsOfRequestsAndReplies() {
         String schema = "/content/application~1json/schema";
+        assertThat(OpenApiDocument.generate().at("/components/responses/No" + schema + "/required"))
+                .map(JsonNode::asText)
+                .containsExactly("error");
         JsonNode add = paths.get("/v1/users").get("post");
         JsonNode request = add.at("/requestBody" + schema);
         assertThat(request.get("required")).map(JsonNode::asText).containsExactly("name", "role");

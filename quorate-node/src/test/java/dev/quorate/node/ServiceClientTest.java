@@ -207,6 +207,7 @@ class ServiceClientTest {
     }
 
     @Test
+    @Tag("full")
     void aStateThatDoesNotLoadKeepsItsLogAndItsGroup() throws Exception {
         Service<String, Void, Object> service = Json.service("fragile", Fragile::new);
         String large = "x".repeat(1 << 20);

@@ -10,11 +10,13 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Crashes a leader at every effect and in every force of the journal, one after the other, while a
 /// vShard moves from one group to another and clients use it. The vShard must always arrive, and
 /// every answer must be right.
+@Tag("full")
 class CrashDuringShardMoveTest {
     private static final GroupId SOURCE = new GroupId(1);
     private static final GroupId TARGET = new GroupId(2);

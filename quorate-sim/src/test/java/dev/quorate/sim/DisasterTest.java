@@ -37,13 +37,13 @@ import org.junit.jupiter.api.TestFactory;
 
 /// All nodes crash at once, and only some of them return: what `quorate recover` concludes from
 /// their journals is compared with what was really committed. Every set of survivors is tried.
+@Tag("full")
 class DisasterTest {
     private static final int CRASHES = 12;
     private static final Map<State, Integer> FOUND = new EnumMap<>(State.class);
     private static int recovered;
 
     @TestFactory
-    @Tag("full")
     Stream<DynamicTest> noGroupWithMissingEntriesIsCalledWhole() {
         long first = Long.getLong("sim.seed", 1);
         long count = Long.getLong("sim.seed") != null ? 1 : Long.getLong("sim.seeds", 12);

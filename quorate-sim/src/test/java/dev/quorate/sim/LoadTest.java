@@ -6,9 +6,11 @@ import dev.quorate.sim.operator.SyntheticLoad;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cluster finds uneven load and remedies it without an operator, while clients work.
+@Tag("full")
 class LoadTest {
     private static Simulation cluster(int groups) {
         Simulation simulation = new Simulation("load", 7, SimConfig.ordinary(3, groups)).startAll();

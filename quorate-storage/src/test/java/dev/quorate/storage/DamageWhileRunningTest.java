@@ -17,11 +17,13 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Records that become unreadable while the journal is open, which is noticed when their segment is
 /// reclaimed: affected replicas are quarantined, and all others continue (rules R5, R7, R9).
+@Tag("full")
 class DamageWhileRunningTest {
     private static final int SEEDS = 3;
     private static final int BATCHES = 45;

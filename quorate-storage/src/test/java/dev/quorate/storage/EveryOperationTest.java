@@ -8,11 +8,13 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Runs a journal with appends, new segments, copies, compactions, installations and ends of
 /// replicas. Then repeats the run once for each of its disk operations, with a fault in that
 /// operation.
+@Tag("full")
 class EveryOperationTest {
     private static final int SEEDS = 4;
 

@@ -22,9 +22,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Refused connections and invalid bytes over TCP.
+@Tag("full")
 class TcpRefusalTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

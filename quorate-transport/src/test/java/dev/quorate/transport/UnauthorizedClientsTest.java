@@ -42,6 +42,7 @@ import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Unauthorized clients send every type of message, request transfers, and send the enrolment
 /// requests that need a client certificate, over QUIC and TCP. All must be refused.
+@Tag("full")
 class UnauthorizedClientsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final NodeId N4 = new NodeId(4);

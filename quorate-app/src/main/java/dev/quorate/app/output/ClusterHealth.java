@@ -75,6 +75,8 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
         unchecked = List.copyOf(unchecked);
     }
 
+    /// Combines the replies of the nodes.
+    ///
     /// @param answers at least one
     /// @param errors of the nodes that did not answer
     public static ClusterHealth of(List<Answer> answers, List<String> errors, Instant now) {

@@ -14,6 +14,8 @@ public final class CommandStats {
         private final LongAdder failed = new LongAdder();
     }
 
+    /// Counts a reply.
+    ///
     /// @param nanos time from the request to its answer
     public void answered(String command, long nanos, boolean failed) {
         Counts counts = byName.computeIfAbsent(command, _ -> new Counts());

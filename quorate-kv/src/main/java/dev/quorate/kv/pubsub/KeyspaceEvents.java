@@ -25,6 +25,8 @@ public record KeyspaceEvents(String text) {
         void message(Bytes channel, Bytes content);
     }
 
+    /// Parses a value of `notify-keyspace-events`.
+    ///
     /// @throws RefusedException if a letter is unknown
     public static KeyspaceEvents parse(String letters) throws RefusedException {
         String wanted = letters.replace("A", ALL);

@@ -81,6 +81,8 @@ public final class ShardRoute {
         return write(slot, write, _ -> {});
     }
 
+    /// Sends a write to the group of its slot.
+    ///
     /// @param times receives where the time went, if that was more than a millisecond
     public CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times) {
         Bytes command = WriteCodec.encode(write, cluster.version());

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @see <a href="https://redis.io/docs/latest/commands/">Redis commands</a>
 final class Writes {
-    /// A command for another type.
 
     /// Size of the replies after which a batch ends.
     private static final int BATCH_REPLY_BYTES = 256 << 10;

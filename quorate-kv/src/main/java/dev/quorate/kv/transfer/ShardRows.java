@@ -34,6 +34,8 @@ public final class ShardRows {
         return !command.isEmpty() && command.at(0) == FORMAT;
     }
 
+    /// The command that loads a piece of a moving vShard.
+    ///
     /// @param piece written by [KeyCopy]
     public static Bytes loading(Bytes piece, List<Remembered> results) {
         BytesWriter out = new BytesWriter().u8(FORMAT).u8(LOAD).bytes(piece).i32(results.size());

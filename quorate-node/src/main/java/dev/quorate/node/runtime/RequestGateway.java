@@ -78,6 +78,8 @@ public final class RequestGateway {
         return submit(group, command, deadline, reach, /* times= */ null);
     }
 
+    /// Replicates a command, and measures it.
+    ///
     /// @param times see [dev.quorate.node.Shards#submit]; null for none
     public CompletableFuture<Outcome> submit(
             GroupId group,

@@ -103,6 +103,8 @@ public final class RegisterState {
         return bytes.asBuffer().getLong();
     }
 
+    /// Applies a command, and returns its result.
+    ///
     /// @throws IllegalStateException if the command is out of order
     public Bytes apply(Command command) {
         if (command.index() <= index || command.stampMicros() <= stampMicros) {

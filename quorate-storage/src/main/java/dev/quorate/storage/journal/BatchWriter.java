@@ -70,6 +70,8 @@ public final class BatchWriter {
         return recordsInBatch == 1;
     }
 
+    /// Adds the record of a term and vote.
+    ///
     /// @param ordinal the record's number within its group
     public long hardState(long group, HardState state, int ordinal) {
         prepare(RecordFormat.HARD_STATE_BYTES);

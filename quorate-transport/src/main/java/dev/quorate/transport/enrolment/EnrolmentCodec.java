@@ -138,6 +138,8 @@ public final class EnrolmentCodec {
                 });
     }
 
+    /// Decodes a reply.
+    ///
     /// @param cluster cluster to which a received authority must belong
     public static EnrolmentReply decodeReply(byte[] bytes, ClusterId cluster) throws IOException {
         return read(

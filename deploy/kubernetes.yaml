@@ -79,7 +79,7 @@ spec:
             - {name: links, containerPort: 7400, protocol: UDP}
             - {name: redis, containerPort: 6379}
             - {name: admin, containerPort: 8081}
-          # a node with a large journal may take minutes until it answers
+          # a node with a large journal may take minutes until it responds
           startupProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 2

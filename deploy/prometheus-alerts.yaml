@@ -30,7 +30,7 @@ groups:
       - alert: QuorateSlowWrites
         expr: histogram_quantile(0.99, sum by (le) (rate(quorate_request_duration_seconds_bucket{type="write"}[5m]))) > 0.1
         for: 10m
-        annotations: {summary: "One of 100 writes takes {{ $value | humanizeDuration }} or more"}
+        annotations: {summary: "The p99 write latency is {{ $value | humanizeDuration }}"}
       - alert: QuorateSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(quorate_journal_force_duration_seconds_bucket[5m]))) > 0.05
         for: 10m

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 /// The `quorate` command.
 ///
 /// Exit codes: 0 success, 1 failure with an explanation on standard error, 2 invalid command line,
-/// 3 the command worked and found a problem: see docs/operations/nodes.md.
+/// 3 the command worked and found a problem: see docs/reference/cli.md.
 @Command(
         name = "quorate",
         description = "Runs and manages sharded, replicated, encrypted clusters.",

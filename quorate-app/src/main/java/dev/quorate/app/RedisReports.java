@@ -128,17 +128,17 @@ record RedisReports(@Nullable RedisListener listener, @Nullable TraceExporter tr
                 redis(
                         "quorate_redis_errors_total",
                         Kind.COUNTER,
-                        "Commands answered with an error other than MOVED.",
+                        "Commands that returned an error other than MOVED.",
                         KvCounters::errors),
                 redis(
                         "quorate_redis_moved_total",
                         Kind.COUNTER,
-                        "Commands answered with MOVED, because another node leads the slot.",
+                        "Commands that returned MOVED, because another node leads the slot.",
                         KvCounters::moved),
                 redis(
                         "quorate_redis_unknown_total",
                         Kind.COUNTER,
-                        "Writes answered with UNKNOWN: they may or may not take effect.",
+                        "Writes that returned UNKNOWN: they may or may not take effect.",
                         KvCounters::unknown),
                 redis(
                         "quorate_redis_received_bytes_total",
@@ -153,7 +153,7 @@ record RedisReports(@Nullable RedisListener listener, @Nullable TraceExporter tr
                 redis(
                         "quorate_redis_memory_bytes",
                         Kind.GAUGE,
-                        "Memory reserved for requests and answers of Redis clients.",
+                        "Memory reserved for requests and replies of Redis clients.",
                         KvCounters::heldBytes),
                 spanMetric());
     }

@@ -32,7 +32,7 @@ class DocumentedCommandsTest {
     /// Programs of their own, which the script starts.
     private static final Set<String> OTHER_PROGRAMS = Set.of("sim", "bench", "rehearse");
 
-    private static final Map<String, String> EXAMPLES = Map.of("NODE", "1", "…", "1");
+    private static final Map<String, String> EXAMPLES = Map.of("NODE", "1", "INTO", "1", "…", "1");
 
     @Test
     void everyCommandInTheDocumentationExists() throws IOException {

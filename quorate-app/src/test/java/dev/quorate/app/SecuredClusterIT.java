@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,9 +66,9 @@ class SecuredClusterIT {
                 .doesNotContain("again");
     }
 
-    private static void operate(Machines machines) throws Exception {
+    private static List<String> commandsOf(String... pages) throws Exception {
         List<String> documented = new ArrayList<>();
-        for (String page : List.of("nodes.md", "backup.md")) {
+        for (String page : pages) {
             for (String block : Machines.commands(page)) {
                 block.lines()
                         .map(line -> line.replaceFirst("^\\$ ", ""))
@@ -77,6 +78,15 @@ class SecuredClusterIT {
                         .forEach(documented::add);
             }
         }
+        return documented;
+    }
+
+    private static void operate(Machines machines) throws Exception {
+        List<String> documented = commandsOf("troubleshooting.md", "membership.md", "placement.md");
+        // the commands of placement.md run while all five nodes are up
+        documented.sort(
+                Comparator.comparing(line -> line.matches("quorate (nodes remove|upgrade) .*")));
+        documented.addAll(commandsOf("backup.md"));
         List<String> script = new ArrayList<>();
         script.add("export QUORATE_CLIENT_CA=$PWD/servers.pem");
         script.add("export QUORATE_ADMIN_TOKEN=$(cat alice.token)");

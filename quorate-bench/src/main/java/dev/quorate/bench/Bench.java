@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description =
                 "Measures a cluster of three nodes on this machine, with mTLS and every write"
-                        + " forced to disk.")
+                        + " fsynced.")
 public final class Bench implements Callable<Integer> {
     private static final List<String> PROCESS_PEERS = List.of("redis");
     private static final List<String> EMBEDDED_PEERS =

@@ -49,13 +49,13 @@ public final class JournalBench implements Callable<Integer> {
     @Option(names = "--dir", defaultValue = ".quorate/journal-bench", description = "Directory.")
     private Path directory = Path.of(".quorate", "journal-bench");
 
-    @Option(names = "--batch", defaultValue = "1024", description = "Entries per force.")
+    @Option(names = "--batch", defaultValue = "1024", description = "Entries per fsync.")
     private int batch = MANY_GROUPS;
 
     @Option(names = "--value", defaultValue = "128", description = "Bytes per entry.")
     private int valueBytes = 128;
 
-    @Option(names = "--batches", defaultValue = "256", description = "Forces per round.")
+    @Option(names = "--batches", defaultValue = "256", description = "Fsyncs per round.")
     private int batches = 256;
 
     @Option(names = "--rounds", defaultValue = "9", description = "Number of rounds.")

@@ -311,14 +311,14 @@ public final class AdminApi {
                     ADMIN,
                     CaSource.class,
                     Done.class,
-                    "Begins to replace the certificate authority");
+                    "Begins to replace the CA");
     public static final AdminRoute<NoFields, Done> CA_FINALIZE =
             post(
                     "/v1/security/ca/finalize",
                     ADMIN,
                     NoFields.class,
                     Done.class,
-                    "Ends the replacement: the old authority is not trusted any more");
+                    "Ends the replacement: the old CA is not trusted any more");
     public static final AdminRoute<NoFields, Done> CA_ABANDON =
             post(
                     "/v1/security/ca/abandon",

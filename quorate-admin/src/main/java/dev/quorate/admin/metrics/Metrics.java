@@ -165,7 +165,7 @@ public final class Metrics {
                             "quorate_journal_force_duration_seconds",
                             Kind.HISTOGRAM,
                             List.of(),
-                            "Duration of the journal's forced writes (fdatasync). Each write waits"
+                            "Duration of the journal's fsyncs. Each write waits"
                                     + " for one on a majority of the replicas.",
                             _ ->
                                     Stream.of(

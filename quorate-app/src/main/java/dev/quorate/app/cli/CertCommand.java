@@ -44,7 +44,7 @@ public final class CertCommand {
     private CertCommand() {}
 
     /// `quorate cert show`.
-    @Command(name = "show", description = "Shows the certificate of every node that answers.")
+    @Command(name = "show", description = "Shows the certificate of every node that responds.")
     static final class Show implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
@@ -104,7 +104,7 @@ public final class CertCommand {
         @Option(
                 names = "--ca",
                 paramLabel = "DIR",
-                description = "An authority's directory, with ca.key and ca.pem.")
+                description = "A CA's directory, with ca.key and ca.pem.")
         private @Nullable Path authority;
 
         @Option(
@@ -165,7 +165,7 @@ public final class CertCommand {
     @Command(
             name = "rotate-ca",
             description = {
-                "Replaces the certificate authority: stage the next one, wait until every node uses"
+                "Replaces the CA: stage the next one, wait until every node uses"
                         + " it (status), then finalize. abandon returns to the old one.",
             })
     static final class RotateCa implements Callable<Integer> {
@@ -186,7 +186,7 @@ public final class CertCommand {
                 names = "--ca",
                 paramLabel = "DIR",
                 description =
-                        "With stage: your own authority's directory on the node's machine, with"
+                        "With stage: your own CA's directory on the node's machine, with"
                                 + " ca.key and ca.pem. Without it, a new one is created.")
         private @Nullable Path authority;
 
@@ -222,8 +222,8 @@ public final class CertCommand {
     @Command(
             name = "revoke",
             description = {
-                "Revokes a node's key for ever: its links are closed at once, and all other nodes"
-                        + " refuse it.",
+                "Revokes a node's key permanently: its links are closed at once, and all other"
+                        + " nodes refuse it.",
                 "Its data is not deleted; replace the node afterwards.",
             })
     static final class Revoke implements Callable<Integer> {

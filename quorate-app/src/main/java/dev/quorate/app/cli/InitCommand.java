@@ -27,10 +27,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = {
-            "Prepares a new cluster: a certificate authority, and for each node a directory with"
+            "Prepares a new cluster: a CA, and for each node a directory with"
                     + " its key, certificate, configuration and founding ticket.",
-            "Copy each directory to its machine and start it there; keep the authority's ca.key"
-                    + " secret.",
+            "Copy each directory to its machine and start it there; keep ca.key" + " secret.",
         })
 public final class InitCommand implements Callable<Integer> {
     private static final int REPLICAS = 3;
@@ -51,7 +50,7 @@ public final class InitCommand implements Callable<Integer> {
             names = "--node",
             required = true,
             paramLabel = "LINKS,REDIS,ADMIN",
-            description = "Addresses (host:port) of one node; once for each of 1 to 5 nodes.")
+            description = "Addresses (host:port) of one node; once for each of 1, 2, 3 or 5 nodes.")
     private List<String> nodes = List.of();
 
     @Option(
@@ -68,7 +67,7 @@ public final class InitCommand implements Callable<Integer> {
             names = "--ca",
             paramLabel = "CA_DIR",
             description =
-                    "Your own certificate authority: a directory with ca.key (PKCS#8, P-256) and"
+                    "Your own CA: a directory with ca.key (PKCS#8, P-256) and"
                             + " ca.pem, a root or an intermediate. Without it, one is created in"
                             + " DIR/ca.")
     private @Nullable Path authority;

@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
         name = "join",
         description = {
             "Adds a new node to a cluster with a join token (`quorate token create`): verifies the"
-                + " cluster's authority by the token before sending anything, creates a key, and"
-                + " gets a certificate for it.",
+                    + " cluster's CA by the token before sending anything, creates a key, and"
+                    + " gets a certificate for it.",
             "If it is interrupted, run it again to finish, or cancel with `--cancel`. Afterwards,"
                     + " start the node with `quorate start --dir DIR`.",
         })

@@ -30,7 +30,7 @@ public final class LeaveCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "NODE",
-            description = "The node's number (default: the node that answers).")
+            description = "The node's number (default: the node that responds).")
     private @Nullable Long node;
 
     @Option(

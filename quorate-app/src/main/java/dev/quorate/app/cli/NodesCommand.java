@@ -108,7 +108,7 @@ public final class NodesCommand implements Callable<Integer> {
         @Option(
                 names = "--force",
                 description =
-                        "Remove it even if it still answers, or if groups lose their majority and"
+                        "Remove it even if it still responds, or if groups lose their majority and"
                                 + " with it data that only this node has.")
         private boolean force;
 

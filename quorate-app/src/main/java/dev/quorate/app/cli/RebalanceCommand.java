@@ -121,7 +121,7 @@ public final class RebalanceCommand implements Callable<Integer> {
     }
 
     /// `quorate rebalance auto`.
-    @Command(name = "auto", description = "Lets the cluster carry out such plans by itself.")
+    @Command(name = "auto", description = "Lets the cluster carry out such plans automatically.")
     static final class Automatic implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 

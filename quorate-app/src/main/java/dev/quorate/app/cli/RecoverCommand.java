@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Brings groups back whose majority is lost for ever.",
+            "Recovers groups whose majority is permanently lost.",
             "Stop all surviving nodes and name the directory of each. Without --apply this only"
                     + " shows, per group and vShard, what is there and what may be missing.",
         })

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
             "WAITED is the time before a write was in the log of its group's leader, LOG the time"
                     + " until a majority had it on disk, and APPLY the time until it was executed.",
             "The settings redis.slowlog-threshold and redis.slowlog-length decide what is kept."
-                    + " The answer has keys and values, so it needs the role operator.",
+                    + " The output has keys and values, so it needs the role operator.",
         })
 public final class SlowLogCommand implements Callable<Integer> {
     private static final int COMMAND_LENGTH = 60;

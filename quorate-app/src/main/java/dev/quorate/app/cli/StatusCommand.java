@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Shows the nodes and groups of a cluster, as the first node that answers sees them.",
+            "Shows the nodes and groups of a cluster, as the first node that responds sees them.",
             "Exit code 0 if all nodes are up and all groups have a leader, 3 if not.",
             "Nodes on other hosts require their admin token in QUORATE_ADMIN_TOKEN.",
         })

@@ -90,7 +90,7 @@ public final class WhatIfCommand implements Runnable {
     }
 
     /// `quorate what-if lose-zone`.
-    @Command(name = "lose-zone", description = "All nodes with this label `zone` fail for ever.")
+    @Command(name = "lose-zone", description = "All nodes with this label `zone` fail permanently.")
     static final class LoseZone implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Table of all supported commands: the only source for the arity check, key extraction, the
 /// `COMMAND` replies and the compatibility page.
-final class CommandTable {
-    static final CommandTable ALL = new CommandTable();
+public final class CommandTable {
+    /// The commands of this build.
+    public static final CommandTable ALL = new CommandTable();
 
     private static final int NAME_BYTES_MAX = 32;
 
@@ -31,7 +32,7 @@ final class CommandTable {
     }
 
     /// All commands, those with keys first.
-    List<CommandSpec> all() {
+    public List<CommandSpec> all() {
         return byName.values().stream().map(CommandDefinition::spec).toList();
     }
 

@@ -42,14 +42,14 @@ final class KeyTransfer {
                             .doc(
                                     "2.6.0",
                                     "O(N)",
-                                    "Answers the value of a key as bytes for RESTORE.")
+                                    "Returns the value of a key as bytes for RESTORE.")
                             .differs("In a format of Quorate, with at most 3 MiB.")
                             .runs(call -> call.server().keyTransfer().planDump(call.request())),
                     GENERIC.write("restore", -4, DENYOOM)
                             .key(1)
                             .inTransaction(InTransaction.REFUSED)
                             .alsoIn(AclCategory.DANGEROUS)
-                            .doc("2.6.0", "O(N)", "Creates a key from the answer to DUMP.")
+                            .doc("2.6.0", "O(N)", "Creates a key from the reply to DUMP.")
                             .differs("In a format of Quorate, with at most 3 MiB.")
                             .runs(call -> call.server().keyTransfer().planRestore(call.request())));
 

@@ -117,7 +117,7 @@ final class ServerCommands {
                     SERVER.read("dbsize", 1, FAST)
                             .tips(CommandTip.ALL_SHARDS, CommandTip.SUM)
                             .alsoIn(AclCategory.KEYSPACE)
-                            .doc("1.0.0", "O(N)", "Answers how many keys there are.")
+                            .doc("1.0.0", "O(N)", "Returns how many keys there are.")
                             .differs(ALL_KEYS + " N is the number of groups.")
                             .runs(call -> call.server().keyspace().planSize()),
                     SERVER.command("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE)
@@ -154,8 +154,8 @@ final class ServerCommands {
                     GENERIC.read("keys", 2)
                             .tips(CommandTip.ALL_SHARDS, CommandTip.ANY_ORDER)
                             .alsoIn(AclCategory.DANGEROUS)
-                            .doc("1.0.0", "O(N)", "Answers the keys that match a pattern.")
-                            .differs(ALL_KEYS + " The answer may have 16 MiB.")
+                            .doc("1.0.0", "O(N)", "Returns the keys that match a pattern.")
+                            .differs(ALL_KEYS + " The reply may have 16 MiB.")
                             .runs(call -> call.server().keyspace().planKeys(call.request())),
                     CONNECTION
                             .command("quit", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH)
@@ -168,7 +168,7 @@ final class ServerCommands {
                                     CommandTip.ALL_SHARDS,
                                     CommandTip.SPECIAL_RESPONSE,
                                     CommandTip.ANY_OUTPUT)
-                            .doc("1.0.0", "O(1)", "Answers a random key.")
+                            .doc("1.0.0", "O(1)", "Returns a random key.")
                             .differs(ALL_KEYS + " Keys with rare prefixes are chosen more often.")
                             .runs(call -> call.server().keyspace().planRandom()),
                     CLUSTER.command("readonly", 1, LOADING, STALE, FAST)
@@ -197,7 +197,7 @@ final class ServerCommands {
                             .doc(
                                     "2.8.0",
                                     "O(1)",
-                                    "Visits some keys and answers a cursor for the next call.")
+                                    "Visits some keys and returns a cursor for the next call.")
                             .differs(
                                     ALL_KEYS
                                             + " A cursor is valid on every node, also after"

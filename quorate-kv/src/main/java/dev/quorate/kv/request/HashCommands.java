@@ -39,12 +39,12 @@ public final class HashCommands {
                     HASH.read("hget", 3, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(1)", "Answers the value of a field of a hash.")
+                            .doc("2.0.0", "O(1)", "Returns the value of a field of a hash.")
                             .runs(in -> fields(in, FieldForm.VALUE)),
                     HASH.read("hgetall", 2)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(N)", "Answers all fields of a hash and their values.")
+                            .doc("2.0.0", "O(N)", "Returns all fields of a hash and their values.")
                             .runs(in -> whole(in, HashForm.ALL)),
                     HASH.write("hincrby", 4, DENYOOM, FAST)
                             .key(1)
@@ -57,17 +57,17 @@ public final class HashCommands {
                     HASH.read("hkeys", 2)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(N)", "Answers the fields of a hash.")
+                            .doc("2.0.0", "O(N)", "Returns the fields of a hash.")
                             .runs(in -> whole(in, HashForm.NAMES)),
                     HASH.read("hlen", 2, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(1)", "Answers the number of fields of a hash.")
+                            .doc("2.0.0", "O(1)", "Returns the number of fields of a hash.")
                             .runs(in -> whole(in, HashForm.COUNT)),
                     HASH.read("hmget", -3, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(N)", "Answers the values of several fields of a hash.")
+                            .doc("2.0.0", "O(N)", "Returns the values of several fields of a hash.")
                             .runs(in -> fields(in, FieldForm.VALUES)),
                     HASH.write("hmset", -4, DENYOOM, FAST)
                             .key(1)
@@ -80,7 +80,7 @@ public final class HashCommands {
                             .doc(
                                     "2.8.0",
                                     "O(1)",
-                                    "Answers some fields of a hash, and a cursor to continue.")
+                                    "Returns some fields of a hash, and a cursor to continue.")
                             .runs(in -> new Ask(scan(in.key(), in.words()))),
                     HASH.write("hset", -4, DENYOOM, FAST)
                             .key(1)
@@ -89,7 +89,7 @@ public final class HashCommands {
                             .doc(
                                     "2.0.0",
                                     "O(N)",
-                                    "Sets fields of a hash and answers how many are new.")
+                                    "Sets fields of a hash and returns how many are new.")
                             .runs(in -> set(in, Condition.ALWAYS, Answer.NUMBER)),
                     HASH.write("hsetnx", 4, DENYOOM, FAST)
                             .key(1)
@@ -102,12 +102,12 @@ public final class HashCommands {
                             .doc(
                                     "3.2.0",
                                     "O(1)",
-                                    "Answers the length of the value of a field of a hash.")
+                                    "Returns the length of the value of a field of a hash.")
                             .runs(in -> fields(in, FieldForm.LENGTH)),
                     HASH.read("hvals", 2)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(N)", "Answers the values of a hash.")
+                            .doc("2.0.0", "O(N)", "Returns the values of a hash.")
                             .runs(in -> whole(in, HashForm.VALUES)));
 
     private HashCommands() {}

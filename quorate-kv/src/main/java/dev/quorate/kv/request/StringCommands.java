@@ -55,7 +55,7 @@ public final class StringCommands {
                             .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
-                            .doc("1.0.0", "O(N)", "Deletes keys and answers how many there were.")
+                            .doc("1.0.0", "O(N)", "Deletes keys and returns how many there were.")
                             .runs(in -> new Change(new KvWrite.Delete(in.from(1)))),
                     STRING.write("delex", -2, FAST)
                             .key(1)
@@ -94,17 +94,17 @@ public final class StringCommands {
                             .doc(
                                     "7.0.0",
                                     "O(1)",
-                                    "Answers the expiry of a key as a Unix time in seconds.")
+                                    "Returns the expiry of a key as a Unix time in seconds.")
                             .runs(in -> expiry(in, Form.AT_SECONDS)),
                     STRING.read("get", 2, FAST)
                             .key(1)
                             .since(V1)
-                            .doc("1.0.0", "O(1)", "Answers the value of a key.")
+                            .doc("1.0.0", "O(1)", "Returns the value of a key.")
                             .runs(in -> new Ask(new KvQuery.Get(in.key()))),
                     STRING.write("getdel", 2, FAST)
                             .key(1)
                             .since(V1)
-                            .doc("6.2.0", "O(1)", "Answers the value of a key and deletes it.")
+                            .doc("6.2.0", "O(1)", "Returns the value of a key and deletes it.")
                             .runs(in -> new Change(new KvWrite.GetAndDelete(in.key()))),
                     STRING.write("getex", -2, FAST)
                             .key(1)
@@ -112,12 +112,12 @@ public final class StringCommands {
                             .doc(
                                     "6.2.0",
                                     "O(1)",
-                                    "Answers the value of a key and changes its expiry.")
+                                    "Returns the value of a key and changes its expiry.")
                             .runs(StringCommands::getAndExpire),
                     STRING.read("getrange", 4)
                             .key(1)
                             .since(V1)
-                            .doc("2.4.0", "O(N)", "Answers a part of the value of a key.")
+                            .doc("2.4.0", "O(N)", "Returns a part of the value of a key.")
                             .runs(StringCommands::range),
                     STRING.write("getset", 3, DENYOOM, FAST)
                             .key(1)
@@ -125,7 +125,7 @@ public final class StringCommands {
                             .doc(
                                     "1.0.0",
                                     "O(1)",
-                                    "Sets the value of a key and answers the one before.")
+                                    "Sets the value of a key and returns the one before.")
                             .runs(in -> set(in, Condition.ALWAYS, Answer.OLD)),
                     STRING.write("incr", 2, DENYOOM, FAST)
                             .key(1)
@@ -145,7 +145,7 @@ public final class StringCommands {
                             .acrossSlots(AcrossSlots.JOIN_VALUES)
                             .tips(CommandTip.MULTI_SHARD)
                             .since(V1)
-                            .doc("1.0.0", "O(N)", "Answers the values of several keys.")
+                            .doc("1.0.0", "O(N)", "Returns the values of several keys.")
                             .runs(in -> new Ask(new KvQuery.GetMany(in.from(1)))),
                     STRING.write("mset", -3, DENYOOM)
                             .keys(new KeySpec.Range(1, -1, 2))
@@ -191,7 +191,7 @@ public final class StringCommands {
                             .doc(
                                     "7.0.0",
                                     "O(1)",
-                                    "Answers the expiry of a key as a Unix time in milliseconds.")
+                                    "Returns the expiry of a key as a Unix time in milliseconds.")
                             .runs(in -> expiry(in, Form.AT_MILLIS)),
                     STRING.write("psetex", 4, DENYOOM)
                             .key(1)
@@ -208,7 +208,7 @@ public final class StringCommands {
                             .doc(
                                     "2.6.0",
                                     "O(1)",
-                                    "Answers the milliseconds left until a key expires.")
+                                    "Returns the milliseconds left until a key expires.")
                             .differs("At least 1 while the key is there.")
                             .runs(in -> expiry(in, Form.MILLIS_LEFT)),
                     STRING.write("set", -3, DENYOOM)
@@ -239,7 +239,7 @@ public final class StringCommands {
                     STRING.read("strlen", 2, FAST)
                             .key(1)
                             .since(V1)
-                            .doc("2.2.0", "O(1)", "Answers the length of the value of a key.")
+                            .doc("2.2.0", "O(1)", "Returns the length of the value of a key.")
                             .runs(in -> new Ask(new KvQuery.Length(in.key()))),
                     STRING.read("substr", 4)
                             .key(1)
@@ -247,7 +247,7 @@ public final class StringCommands {
                             .doc(
                                     "1.0.0",
                                     "O(N)",
-                                    "Answers a part of the value of a key; the old name of"
+                                    "Returns a part of the value of a key; the old name of"
                                             + " GETRANGE.")
                             .runs(StringCommands::range),
                     GENERIC.read("touch", -2, FAST)
@@ -261,12 +261,12 @@ public final class StringCommands {
                     GENERIC.read("ttl", 2, FAST)
                             .key(1)
                             .since(V1)
-                            .doc("1.0.0", "O(1)", "Answers the seconds left until a key expires.")
+                            .doc("1.0.0", "O(1)", "Returns the seconds left until a key expires.")
                             .runs(in -> expiry(in, Form.SECONDS_LEFT)),
                     GENERIC.read("type", 2, FAST)
                             .key(1)
                             .since(V1)
-                            .doc("1.0.0", "O(1)", "Answers the type of the value of a key.")
+                            .doc("1.0.0", "O(1)", "Returns the type of the value of a key.")
                             .runs(in -> new Ask(new KvQuery.Type(in.key()))),
                     GENERIC.write("unlink", -2, FAST)
                             .keys(1, -1)
@@ -274,7 +274,7 @@ public final class StringCommands {
                             .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
-                            .doc("4.0.0", "O(N)", "Deletes keys and answers how many there were.")
+                            .doc("4.0.0", "O(N)", "Deletes keys and returns how many there were.")
                             .differs("The same as DEL.")
                             .runs(in -> new Change(new KvWrite.Delete(in.from(1)))));
 

@@ -35,7 +35,7 @@ public final class StatelessCommands {
             CONNECTION
                     .command("echo", 2, LOADING, STALE, FAST)
                     .since(V2)
-                    .doc("1.0.0", "O(1)", "Answers its argument.")
+                    .doc("1.0.0", "O(1)", "Returns its argument.")
                     .runs((request, _) -> echo(request));
 
     /// `PING`.
@@ -45,14 +45,14 @@ public final class StatelessCommands {
                     .tips(CommandTip.ALL_SHARDS, CommandTip.ALL_SUCCEEDED)
                     .forSubscribers()
                     .since(V2)
-                    .doc("1.0.0", "O(1)", "Answers PONG, or its argument.")
+                    .doc("1.0.0", "O(1)", "Returns PONG, or its argument.")
                     .runs((request, _) -> ping(request));
 
     /// `TIME`.
     public static final CommandDefinition<Handler> TIME =
             SERVER.command("time", 1, LOADING, STALE, FAST)
                     .since(V2)
-                    .doc("2.6.0", "O(1)", "Answers the time of the node.")
+                    .doc("2.6.0", "O(1)", "Returns the time of the node.")
                     .runs((_, micros) -> time(micros));
 
     private StatelessCommands() {}

@@ -37,7 +37,7 @@ public final class HashCalls {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("6.2.0", "O(N)", "Answers random fields of a hash.")
+                            .doc("6.2.0", "O(N)", "Returns random fields of a hash.")
                             .differs(Differences.RANDOM)
                             .runs(HashCalls::sample));
 

@@ -76,7 +76,7 @@ public final class KeyCommands {
                             .doc(
                                     "1.0.0",
                                     "O(N*log(N))",
-                                    "Answers or stores the sorted elements of a list or a set.")
+                                    "Returns or stores the sorted elements of a list or a set.")
                             .differs(
                                     "As in a Redis Cluster, without GET and without BY for other"
                                             + " keys.")
@@ -96,7 +96,7 @@ public final class KeyCommands {
                             .doc(
                                     "7.0.0",
                                     "O(N*log(N))",
-                                    "Answers the sorted elements of a list or a set.")
+                                    "Returns the sorted elements of a list or a set.")
                             .differs(
                                     "As in a Redis Cluster, without GET and without BY for other"
                                             + " keys.")

@@ -97,7 +97,7 @@ public final class Lists {
                             .key(1)
                             .reply(ReplySize.ONE_VALUE)
                             .since(V2)
-                            .doc("1.0.0", "O(1)", "Answers an element of a list by its position.")
+                            .doc("1.0.0", "O(1)", "Returns an element of a list by its position.")
                             .runs(Lists::index),
                     LIST.write("linsert", 5, DENYOOM)
                             .key(1)
@@ -109,7 +109,7 @@ public final class Lists {
                     LIST.read("llen", 2, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("1.0.0", "O(1)", "Answers the length of a list.")
+                            .doc("1.0.0", "O(1)", "Returns the length of a list.")
                             .runs(Lists::length),
                     LIST.write("lmove", 5, DENYOOM)
                             .keys(1, 2)
@@ -161,7 +161,7 @@ public final class Lists {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.0", "O(N)", "Answers a part of a list.")
+                            .doc("1.0.0", "O(N)", "Returns a part of a list.")
                             .runs(Lists::range),
                     LIST.write("lrem", 4)
                             .key(1)

@@ -33,7 +33,7 @@ public final class Publications {
                                     "O(N)",
                                     "Sends a message to the subscribers of a channel.")
                             .differs(
-                                    "Answers the number of receivers on this node, and 0 in scripts"
+                                    "Returns the number of receivers on this node, and 0 in scripts"
                                             + " and transactions.")
                             .runs(on -> on.publish(/* isSharded= */ false)),
                     PUBSUB.command("spublish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
@@ -45,7 +45,7 @@ public final class Publications {
                                     "O(N)",
                                     "Sends a message to the subscribers of a shard channel.")
                             .differs(
-                                    "Answers the number of receivers on this node, and 0 in scripts"
+                                    "Returns the number of receivers on this node, and 0 in scripts"
                                             + " and transactions.")
                             .runs(on -> on.publish(/* isSharded= */ true)));
 

@@ -37,7 +37,7 @@ public final class Sets {
                     SET.read("scard", 2, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("1.0.0", "O(1)", "Answers the number of members of a set.")
+                            .doc("1.0.0", "O(1)", "Returns the number of members of a set.")
                             .runs(Sets::size),
                     SET.read("sdiff", -2)
                             .keys(1, -1)
@@ -46,7 +46,7 @@ public final class Sets {
                             .doc(
                                     "1.0.0",
                                     "O(N)",
-                                    "Answers the members of the first set that no other has.")
+                                    "Returns the members of the first set that no other has.")
                             .runs(sets -> sets.combined(SetOperation.DIFFERENCE)),
                     SET.write("sdiffstore", -3, DENYOOM)
                             .keys(1, -1)
@@ -62,7 +62,7 @@ public final class Sets {
                             .keys(1, -1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.0", "O(N)", "Answers the members that all sets have.")
+                            .doc("1.0.0", "O(N)", "Returns the members that all sets have.")
                             .runs(sets -> sets.combined(SetOperation.INTERSECTION)),
                     SET.read("sintercard", -3)
                             .countedKeys(1)
@@ -85,7 +85,7 @@ public final class Sets {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.0", "O(N)", "Answers the members of a set.")
+                            .doc("1.0.0", "O(N)", "Returns the members of a set.")
                             .runs(Sets::all),
                     SET.read("smismember", -3, FAST)
                             .key(1)
@@ -110,7 +110,7 @@ public final class Sets {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.0", "O(N)", "Answers random members of a set.")
+                            .doc("1.0.0", "O(N)", "Returns random members of a set.")
                             .differs(Differences.RANDOM)
                             .runs(Sets::sample),
                     SET.write("srem", -3, FAST)
@@ -126,13 +126,13 @@ public final class Sets {
                             .doc(
                                     "2.8.0",
                                     "O(1)",
-                                    "Answers some members of a set, and a cursor to continue.")
+                                    "Returns some members of a set, and a cursor to continue.")
                             .runs(sets -> sets.call.scan(Cell.SET)),
                     SET.read("sunion", -2)
                             .keys(1, -1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.0", "O(N)", "Answers the members that any of the sets has.")
+                            .doc("1.0.0", "O(N)", "Returns the members that any of the sets has.")
                             .runs(sets -> sets.combined(SetOperation.UNION)),
                     SET.write("sunionstore", -3, DENYOOM)
                             .keys(1, -1)

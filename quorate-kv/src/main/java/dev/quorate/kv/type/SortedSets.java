@@ -84,7 +84,7 @@ public final class SortedSets {
                             .read("zcard", 2, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("1.2.0", "O(1)", "Answers the number of members of a sorted set.")
+                            .doc("1.2.0", "O(1)", "Returns the number of members of a sorted set.")
                             .runs(SortedSets::size),
                     SORTED_SET
                             .read("zcount", 4, FAST)
@@ -100,7 +100,7 @@ public final class SortedSets {
                             .doc(
                                     "6.2.0",
                                     "O(N)",
-                                    "Answers the members of the first sorted set that no other"
+                                    "Returns the members of the first sorted set that no other"
                                             + " has.")
                             .runs(sets -> sets.combined(SetOperation.DIFFERENCE)),
                     SORTED_SET
@@ -126,7 +126,7 @@ public final class SortedSets {
                             .countedKeys(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("6.2.0", "O(N)", "Answers the members that all sorted sets have.")
+                            .doc("6.2.0", "O(N)", "Returns the members that all sorted sets have.")
                             .runs(sets -> sets.combined(SetOperation.INTERSECTION)),
                     SORTED_SET
                             .read("zintercard", -3)
@@ -163,7 +163,7 @@ public final class SortedSets {
                             .read("zmscore", -3, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("6.2.0", "O(N)", "Answers the scores of members.")
+                            .doc("6.2.0", "O(N)", "Returns the scores of members.")
                             .runs(SortedSets::scores),
                     SORTED_SET
                             .write("zpopmax", -2, FAST)
@@ -186,7 +186,7 @@ public final class SortedSets {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("6.2.0", "O(N)", "Answers random members of a sorted set.")
+                            .doc("6.2.0", "O(N)", "Returns random members of a sorted set.")
                             .differs(Differences.RANDOM)
                             .runs(SortedSets::sample),
                     SORTED_SET
@@ -194,21 +194,21 @@ public final class SortedSets {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.2.0", "O(N)", "Answers members by position, score or name.")
+                            .doc("1.2.0", "O(N)", "Returns members by position, score or name.")
                             .runs(sets -> sets.range(Syntax.GENERAL)),
                     SORTED_SET
                             .read("zrangebylex", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.8.9", "O(N)", "Answers members by name.")
+                            .doc("2.8.9", "O(N)", "Returns members by name.")
                             .runs(sets -> sets.range(Syntax.NAMES)),
                     SORTED_SET
                             .read("zrangebyscore", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.5", "O(N)", "Answers members by score.")
+                            .doc("1.0.5", "O(N)", "Returns members by score.")
                             .runs(sets -> sets.range(Syntax.SCORES)),
                     SORTED_SET
                             .write("zrangestore", -5, DENYOOM)
@@ -225,7 +225,7 @@ public final class SortedSets {
                             .doc(
                                     "2.0.0",
                                     "O(N)",
-                                    "Answers the position of a member, by ascending score.")
+                                    "Returns the position of a member, by ascending score.")
                             .runs(sets -> sets.rank(/* highest= */ false)),
                     SORTED_SET
                             .write("zrem", -3, FAST)
@@ -266,21 +266,21 @@ public final class SortedSets {
                             .doc(
                                     "1.2.0",
                                     "O(N)",
-                                    "Answers members by position, highest scores first.")
+                                    "Returns members by position, highest scores first.")
                             .runs(sets -> sets.range(Syntax.POSITIONS_BACK)),
                     SORTED_SET
                             .read("zrevrangebylex", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.8.9", "O(N)", "Answers members by name, last ones first.")
+                            .doc("2.8.9", "O(N)", "Returns members by name, last ones first.")
                             .runs(sets -> sets.range(Syntax.NAMES_BACK)),
                     SORTED_SET
                             .read("zrevrangebyscore", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.2.0", "O(N)", "Answers members by score, highest first.")
+                            .doc("2.2.0", "O(N)", "Returns members by score, highest first.")
                             .runs(sets -> sets.range(Syntax.SCORES_BACK)),
                     SORTED_SET
                             .read("zrevrank", -3, FAST)
@@ -289,7 +289,7 @@ public final class SortedSets {
                             .doc(
                                     "2.0.0",
                                     "O(N)",
-                                    "Answers the position of a member, by descending score.")
+                                    "Returns the position of a member, by descending score.")
                             .runs(sets -> sets.rank(/* highest= */ true)),
                     SORTED_SET
                             .read("zscan", -3)
@@ -299,14 +299,14 @@ public final class SortedSets {
                             .doc(
                                     "2.8.0",
                                     "O(1)",
-                                    "Answers some members of a sorted set, and a cursor to"
+                                    "Returns some members of a sorted set, and a cursor to"
                                             + " continue.")
                             .runs(sets -> sets.call.scan(Cell.SORTED_SET)),
                     SORTED_SET
                             .read("zscore", 3, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("1.2.0", "O(1)", "Answers the score of a member.")
+                            .doc("1.2.0", "O(1)", "Returns the score of a member.")
                             .runs(SortedSets::oneScore),
                     SORTED_SET
                             .read("zunion", -3)
@@ -316,7 +316,7 @@ public final class SortedSets {
                             .doc(
                                     "6.2.0",
                                     "O(N)",
-                                    "Answers the members that any of the sorted sets has.")
+                                    "Returns the members that any of the sorted sets has.")
                             .runs(sets -> sets.combined(SetOperation.UNION)),
                     SORTED_SET
                             .write("zunionstore", -4, DENYOOM)

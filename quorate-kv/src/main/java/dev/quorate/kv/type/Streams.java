@@ -107,7 +107,7 @@ public final class Streams {
                     STREAM.read("xlen", 2, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("5.0.0", "O(1)", "Answers the number of entries of a stream.")
+                            .doc("5.0.0", "O(1)", "Returns the number of entries of a stream.")
                             .runs(Streams::length),
                     STREAM.read("xpending", -3)
                             .key(1)
@@ -116,13 +116,13 @@ public final class Streams {
                             .doc(
                                     "5.0.0",
                                     "O(N)",
-                                    "Answers which entries were received and not acknowledged.")
+                                    "Returns which entries were received and not acknowledged.")
                             .runs(on -> on.claims.pending(on.words, on.now, on.clockMillis())),
                     STREAM.read("xrange", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("5.0.0", "O(N)", "Answers entries of a stream by their IDs.")
+                            .doc("5.0.0", "O(N)", "Returns entries of a stream by their IDs.")
                             .runs(on -> on.range(/* isBackward= */ false)),
                     STREAM.read("xread", -4)
                             .keys(new KeySpec.AfterStreams(/* hasGroup= */ false))
@@ -132,7 +132,7 @@ public final class Streams {
                             .doc(
                                     "5.0.0",
                                     "O(N)",
-                                    "Answers the entries of streams after an ID, or waits for"
+                                    "Returns the entries of streams after an ID, or waits for"
                                             + " some.")
                             .differs(
                                     "A reply ends after 100,000 entries or 16 MiB, also with a"
@@ -147,7 +147,7 @@ public final class Streams {
                             .doc(
                                     "5.0.0",
                                     "O(N)",
-                                    "Answers entries that no other consumer of the group receives,"
+                                    "Returns entries that no other consumer of the group receives,"
                                             + " or waits for some.")
                             .differs(
                                     "A reply ends after 100,000 entries or 16 MiB, also with a"
@@ -160,7 +160,7 @@ public final class Streams {
                             .doc(
                                     "5.0.0",
                                     "O(N)",
-                                    "Answers entries of a stream by their IDs, last ones first.")
+                                    "Returns entries of a stream by their IDs, last ones first.")
                             .runs(on -> on.range(/* isBackward= */ true)),
                     STREAM.write("xsetid", -3, DENYOOM, FAST)
                             .key(1)

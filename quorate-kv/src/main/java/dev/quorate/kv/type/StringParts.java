@@ -73,7 +73,7 @@ public final class StringParts {
                             .alsoIn(AclCategory.BITMAP)
                             .notIn(AclCategory.STRING)
                             .since(V2)
-                            .doc("2.2.0", "O(1)", "Answers a bit.")
+                            .doc("2.2.0", "O(1)", "Returns a bit.")
                             .runs(StringParts::getBit),
                     STRING.write("incrbyfloat", 3, DENYOOM, FAST)
                             .key(1)
@@ -87,7 +87,7 @@ public final class StringParts {
                             .notIn(AclCategory.STRING)
                             .since(V2)
                             .emits(KeyEvent.SETBIT)
-                            .doc("2.2.0", "O(N)", "Sets a bit and answers the one before.")
+                            .doc("2.2.0", "O(N)", "Sets a bit and returns the one before.")
                             .runs(StringParts::setBit),
                     STRING.write("setrange", 4, DENYOOM)
                             .key(1)

@@ -280,7 +280,7 @@ class ServerCommandsTest {
         assertThat(client.call("COMMAND INFO dbsize"))
                 .contains("[request_policy:all_shards, response_policy:agg_sum]");
         assertThat(client.call("COMMAND")).startsWith("[[append, :3, ");
-        assertThat(client.call("COMMAND DOCS get")).startsWith("[get, [summary, Answers the value");
+        assertThat(client.call("COMMAND DOCS get")).startsWith("[get, [summary, Returns the value");
         assertThat(client.call("COMMAND LIST")).contains("mset").contains("cluster");
         assertThat(client.call("COMMAND LIST FILTERBY PATTERN mset*")).isEqualTo("[mset, msetnx]");
         assertThat(client.call("COMMAND LIST FILTERBY ACLCAT write"))

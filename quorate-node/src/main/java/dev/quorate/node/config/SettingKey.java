@@ -22,7 +22,7 @@ public enum SettingKey {
             "links.seeds",
             SettingType.ADDRESSES,
             "",
-            "addresses of cluster nodes, in any order: tried for peers that do not answer at their"
+            "addresses of cluster nodes, in any order: tried for peers that do not respond at their"
                     + " last address, for example after all nodes have moved"),
     LINKS_UDP_PAYLOAD(
             "links.udp-payload", SettingType.COUNT, "1350", "largest UDP payload sent, in bytes"),
@@ -63,7 +63,7 @@ public enum SettingKey {
             "raft.keep-entries",
             SettingType.COUNT,
             "100000",
-            "log entries kept for a follower that does not answer; if it needs older ones, it gets"
+            "log entries kept for a follower that does not respond; if it needs older ones, it gets"
                     + " a snapshot"),
     JOURNAL_SEGMENT("journal.segment", SettingType.SIZE, "64MiB", "size of a journal segment"),
     JOURNAL_BUDGET(
@@ -154,8 +154,8 @@ public enum SettingKey {
             "redis.reads",
             SettingType.CONSISTENCY,
             "linearizable",
-            "how a leader makes sure that it still leads before it answers a Redis client: it asks"
-                    + " other nodes, or trusts its lease, which is faster but depends on clocks"),
+            "how a leader makes sure that it still leads before it replies to a Redis client: it"
+                + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
     REDIS_READONLY(
             "redis.readonly",
             SettingType.FRESHNESS,
@@ -220,7 +220,7 @@ public enum SettingKey {
             "admin.client-ca",
             SettingType.FILE,
             "",
-            "authorities whose client certificates admin.tls accepts (PEM); empty for none"),
+            "CAs whose client certificates admin.tls accepts (PEM); empty for none"),
     TRACING_ENDPOINT(
             "tracing.endpoint",
             SettingType.URL,

@@ -46,6 +46,7 @@
     <helidon.version>4.5.0</helidon.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.0</jackson.version>
+    <japicmp.version>0.24.2</japicmp.version>
     <jctools.version>4.0.5</jctools.version>
     <jedis.version>6.0.0</jedis.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -126,6 +127,12 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version>
+        <exclusions>
+          <!-- only for XML reports; its manifest names missing jars, which is a compiler warning -->
+          <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
@@ -346,7 +353,8 @@
                   <id>default-compile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                      <!-- InvalidBlockTag rejects the standard tag @hidden -->
+                      <arg>-Xplugin:ErrorProne -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -386,6 +394,33 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <doclint>none</doclint>
+              <!-- the exported packages, and the API of the jars without a module descriptor -->
+              <sourceFileIncludes>
+                <include>dev/quorate/admin/*.java</include>
+                <include>dev/quorate/api/*.java</include>
+                <include>dev/quorate/check/*.java</include>
+                <include>dev/quorate/core/*.java</include>
+                <include>dev/quorate/kv/*.java</include>
+                <include>dev/quorate/metadata/*.java</include>
+                <include>dev/quorate/node/*.java</include>
+                <include>dev/quorate/node/config/*.java</include>
+                <include>dev/quorate/node/coordination/*.java</include>
+                <include>dev/quorate/node/directory/*.java</include>
+                <include>dev/quorate/node/identity/*.java</include>
+                <include>dev/quorate/placement/*.java</include>
+                <include>dev/quorate/raft/*.java</include>
+                <include>dev/quorate/service/*.java</include>
+                <include>dev/quorate/sim/*.java</include>
+                <include>dev/quorate/storage/*.java</include>
+                <include>dev/quorate/transport/*.java</include>
+                <include>dev/quorate/types/*.java</include>
+                <include>dev/quorate/app/AdminInterface.java</include>
+                <include>dev/quorate/kv/command/KeyChange.java</include>
+              </sourceFileIncludes>
+              <!-- the module's own jar, for the classes whose sources are left out -->
+              <additionalDependencies>
+                <additionalDependency><groupId>${project.groupId}</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
+              </additionalDependencies>
               <!-- Maven's own JDK may be too old to read the module descriptors -->
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>

@@ -1,30 +1,56 @@
 #!/usr/bin/env bash
-# usage: tools/released.sh COMMIT [LIBRARIES]
-# Packs the program of a released version into released/COMMIT.jar, without its libraries. Tests run
-# it beside the current build. Equal commits and compilers give equal files.
-# LIBRARIES is a directory with the jars to compile against: those of the last build by default.
+# usage: tools/released.sh COMMIT
+# Builds a release from git history, unless it is built already, and prints its directory:
+#   program.jar    the library, the test kit and the `quorate` command, without third-party libraries
+#   examples.jar   the examples, compiled against program.jar
+#   examples.zip   their sources
+# Tests call this after `mvn package`, whose third-party libraries it compiles against.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+commit=${1:?usage: tools/released.sh COMMIT}
+libraries=quorate-app/target/lib
+
+fail() { echo "Release $commit cannot be built: $1" >&2; exit 69; }
+resolve() { git rev-parse --quiet --verify "$commit^{commit}" 2>/dev/null; }
+
+if ! resolve >/dev/null && [ "$(git rev-parse --is-shallow-repository 2>/dev/null)" = true ]; then
+    echo "Release $commit is not in this shallow clone: running git fetch --unshallow" >&2
+    GIT_TERMINAL_PROMPT=0 git fetch --quiet --unshallow >&2 ||
+        fail "this clone is shallow, and 'git fetch --unshallow' failed. Fetch the whole history, or clone without --depth."
+fi
+hash=$(resolve) || fail "git finds no such commit here. Install git, and use a clone with the whole history."
+# with the checksum of this script, so that a change of it rebuilds
+release=$PWD/target/released/${hash:0:12}-$(cksum <tools/released.sh | cut -d' ' -f1)
+[ ! -d "$release" ] || { echo "$release"; exit; }
+[ -d "$libraries" ] || fail "$libraries is missing. Run 'mvn package -DskipTests' first."
+
 . tools/jdk.sh
 jdk=$(find_jdk)
-commit=${1:?usage: tools/released.sh COMMIT [LIBRARIES]}
-libraries=${2:-quorate-app/target/lib}
+# outside the checkout, whose sources some tests read
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-modules=(quorate-{core,storage,transport,node,kv,app})
-git archive "$commit" LICENSE "${modules[@]/%//src/main}" | tar x -C "$work"
-# without this project's own jars, which have the same classes
-classpath=$(find "$libraries" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')
-find "$work" -name '*.java' ! -name module-info.java | LC_ALL=C sort >"$work/sources"
-"$jdk/bin/javac" -proc:none -nowarn -Xlint:none -g:source,lines -cp "$classpath" \
-    -d "$work/classes" "@$work/sources"
-for module in "${modules[@]}"; do
-    [ ! -d "$work/$module/src/main/resources" ] || cp -r "$work/$module/src/main/resources/." "$work/classes"
-done
-mkdir -p "$work/classes/META-INF"
-cp "$work/LICENSE" "$work/classes/META-INF"
-(cd "$work/classes" && find . -type f | sed 's|^\./||' | LC_ALL=C sort) >"$work/files"
-(cd "$work/classes" && "$jdk/bin/jar" --create --no-manifest --date 2026-01-01T00:00:00Z \
-    --file "$work/program.jar" "@$work/files")
-mv "$work/program.jar" "released/$commit.jar"
-ls -l "released/$commit.jar"
+partial=$release.$$
+trap 'rm -rf "$work" "$partial"' EXIT
+mkdir -p "$partial"
+git archive "$hash" | tar x -C "$work"
+# without the current build's own jars, which have the same classes
+classpath=$(find "$libraries" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')$work/program.classes
+
+pack() { # NAME MODULE...: compiles those of the modules that the release has into NAME.jar
+    local name=$1 classes=$work/$1.classes module main
+    shift
+    mkdir "$classes"
+    for module in "$@"; do
+        main=$work/$module/src/main
+        [ ! -d "$main/java" ] || find "$main/java" -name '*.java' ! -name module-info.java
+        [ ! -d "$main/resources" ] || cp -r "$main/resources/." "$classes"
+    done | sed 's/.*/"&"/' >"$work/sources"
+    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -nowarn -g \
+        -cp "$classpath" -d "$classes" "@$work/sources" >&2
+    "$jdk/bin/jar" --create --no-compress --file "$partial/$name.jar" -C "$classes" .
+}
+pack program quorate-{core,storage,transport,node,kv,admin,sim,app}
+pack examples examples
+git archive --format=zip --output "$partial/examples.zip" "$hash:examples/src/main/java"
+# a rename, so that an interrupted build is never reused
+[ -d "$release" ] || mv "$partial" "$release"
+echo "$release"

@@ -13,10 +13,15 @@ module dev.quorate.admin {
     requires org.slf4j;
 
     exports dev.quorate.admin;
-    exports dev.quorate.admin.backup;
-    exports dev.quorate.admin.files;
-    exports dev.quorate.admin.http;
-    exports dev.quorate.admin.metrics;
+    exports dev.quorate.admin.backup to
+            com.fasterxml.jackson.databind,
+            quorate.app;
+    exports dev.quorate.admin.files to
+            quorate.app;
+    exports dev.quorate.admin.http to
+            quorate.app;
+    exports dev.quorate.admin.metrics to
+            quorate.app;
 
     opens dev.quorate.admin.http to
             com.fasterxml.jackson.databind;

@@ -6,22 +6,46 @@ module dev.quorate.core {
     requires static transitive org.jspecify;
 
     exports dev.quorate.api;
-    exports dev.quorate.backup;
     exports dev.quorate.check;
-    exports dev.quorate.coordination;
     exports dev.quorate.core;
-    exports dev.quorate.enrolment;
-    exports dev.quorate.feed;
-    exports dev.quorate.lane;
     exports dev.quorate.metadata;
-    exports dev.quorate.metadata.rules;
     exports dev.quorate.placement;
     exports dev.quorate.raft;
-    exports dev.quorate.recovery;
     exports dev.quorate.service;
-    exports dev.quorate.session;
-    exports dev.quorate.shard;
-    exports dev.quorate.swim;
     exports dev.quorate.types;
-    exports dev.quorate.wire;
+    exports dev.quorate.backup to
+            dev.quorate.admin,
+            dev.quorate.kv,
+            dev.quorate.node;
+    exports dev.quorate.coordination to
+            dev.quorate.node,
+            dev.quorate.sim;
+    exports dev.quorate.enrolment to
+            dev.quorate.node;
+    exports dev.quorate.feed to
+            dev.quorate.node,
+            dev.quorate.sim;
+    exports dev.quorate.lane to
+            dev.quorate.node,
+            dev.quorate.sim,
+            dev.quorate.storage;
+    exports dev.quorate.metadata.rules to
+            dev.quorate.node;
+    exports dev.quorate.recovery to
+            dev.quorate.node,
+            quorate.app;
+    exports dev.quorate.session to
+            dev.quorate.node,
+            dev.quorate.sim;
+    exports dev.quorate.shard to
+            dev.quorate.kv,
+            dev.quorate.node;
+    exports dev.quorate.swim to
+            dev.quorate.node,
+            dev.quorate.sim;
+    exports dev.quorate.wire to
+            dev.quorate.admin,
+            dev.quorate.node,
+            dev.quorate.sim,
+            dev.quorate.transport;
 }

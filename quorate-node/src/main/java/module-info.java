@@ -16,10 +16,12 @@ module dev.quorate.node {
     requires org.slf4j;
 
     exports dev.quorate.node;
-    exports dev.quorate.node.backup;
     exports dev.quorate.node.config;
     exports dev.quorate.node.coordination;
     exports dev.quorate.node.directory;
     exports dev.quorate.node.identity;
-    exports dev.quorate.node.recovery;
+    exports dev.quorate.node.backup to
+            dev.quorate.admin;
+    exports dev.quorate.node.recovery to
+            quorate.app;
 }

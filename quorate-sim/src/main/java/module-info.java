@@ -6,6 +6,4 @@ module dev.quorate.sim {
     requires transitive dev.quorate.storage;
 
     exports dev.quorate.sim;
-    exports dev.quorate.sim.history;
-    exports dev.quorate.sim.swim;
 }

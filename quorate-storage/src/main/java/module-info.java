@@ -7,5 +7,6 @@ module dev.quorate.storage {
     requires transitive dev.quorate.core;
 
     exports dev.quorate.storage;
-    exports dev.quorate.storage.snapshot;
+    exports dev.quorate.storage.snapshot to
+            dev.quorate.node;
 }

@@ -17,6 +17,9 @@ module dev.quorate.transport {
     requires org.slf4j;
 
     exports dev.quorate.transport;
-    exports dev.quorate.transport.enrolment;
-    exports dev.quorate.transport.link;
+    exports dev.quorate.transport.enrolment to
+            dev.quorate.node;
+    exports dev.quorate.transport.link to
+            dev.quorate.kv,
+            dev.quorate.node;
 }

@@ -7,6 +7,8 @@ import java.util.Map;
 
 /// What the admin interface shows of a program's listener for clients, such as the store's Redis
 /// listener. Called from any thread.
+///
+/// @hidden
 public interface ClientListener {
     /// A program that reports no listener.
     ClientListener NONE = () -> State.NONE;

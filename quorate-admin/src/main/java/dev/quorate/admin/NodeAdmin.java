@@ -67,6 +67,7 @@ public final class NodeAdmin implements AutoCloseable {
     /// Starts to listen, for a program with further listeners.
     ///
     /// @param secure the listener with TLS for other hosts; null for none
+    /// @hidden
     public static NodeAdmin start(
             Quorate node,
             Path directory,

@@ -9,9 +9,18 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Allowed dependencies between modules and packages.
@@ -24,6 +33,36 @@ class ArchitectureTest {
     /// From the lowest to the highest; each may use those before it, except for the cases below.
     private static final List<String> MODULES =
             List.of("storage", "transport", "node", "admin", "kv", "app");
+
+    /// Packages of the values that the API passes: metadata, and results of replica checks.
+    private static final Set<String> VALUE_PACKAGES =
+            Set.of("dev.quorate.metadata", "dev.quorate.check");
+
+    /// Internal classes that signatures of a release name. Do not add to them.
+    private static final Set<String> RELEASED_IN_SIGNATURES =
+            Set.of(
+                    "core.NodeConfig$NodeLimits",
+                    "core.NodeInput$Reach",
+                    "kv.command.KeyChange",
+                    "node.identity.ClusterSecurity",
+                    "node.identity.GroupZero",
+                    "placement.ClusterLoad",
+                    "placement.PlacementConstraints",
+                    "placement.Rebalancer$Shift",
+                    "placement.WhatIf$Outcome",
+                    "raft.RaftConfig$Limits",
+                    "raft.RaftConfig$Timing",
+                    "storage.JournalOptions",
+                    "transport.LinkStats");
+
+    /// In members that only Quorate's own packages call, and that are `@hidden` in Javadoc.
+    private static final Set<String> HIDDEN_SIGNATURES =
+            Set.of(
+                    "Catalog names node.coordination.Appliers",
+                    "ClusterMetadata names node.coordination.Appliers",
+                    "NodeAdmin names admin.ClientListener",
+                    "NodeAdmin names admin.http.AdminServer$TlsListener",
+                    "StateRestore names backup.MetadataRestore");
 
     @Test
     void classesOfAllModulesAreFound() {
@@ -131,5 +170,76 @@ class ArchitectureTest {
                 .beFreeOfCycles()
                 .allowEmptyShould(true)
                 .check(ALL);
+    }
+
+    @Test
+    void apiSignaturesNameNoInternalClasses() {
+        Set<JavaClass> api = ApiSurface.declared(ALL).collect(Collectors.toSet());
+        Set<String> leaks = new TreeSet<>();
+        for (JavaClass type : api) {
+            ApiSurface.namedBy(type)
+                    .filter(named ->
+                            !api.contains(named)
+                                    && !VALUE_PACKAGES.contains(named.getPackageName()))
+                    .map(named -> ApiSurface.shortName(named.getName()))
+                    .filter(name -> !RELEASED_IN_SIGNATURES.contains(name))
+                    .forEach(name -> leaks.add(type.getSimpleName() + " names " + name));
+        }
+        assertThat(leaks).containsExactlyInAnyOrderElementsOf(HIDDEN_SIGNATURES);
+    }
+
+    @Test
+    void exactlyThePackagesOfTheApiAreExportedAndDocumented() throws IOException {
+        Set<String> expected = new TreeSet<>(VALUE_PACKAGES);
+        ApiSurface.declared(ALL).forEach(type -> expected.add(type.getPackageName()));
+        RELEASED_IN_SIGNATURES.forEach(
+                name -> expected.add(ALL.get("dev.quorate." + name).getPackageName()));
+
+        assertThat(
+                        find(
+                                "<include>(dev/quorate/.*)/.*</include>",
+                                Files.readString(Path.of("../pom.xml"))))
+                .map(directory -> directory.replace('/', '.'))
+                .hasSameElementsAs(expected);
+        // these two jars have no descriptor
+        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|app)\\b.*"));
+        assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
+    }
+
+    /// The compiler checks this only for modules with a descriptor.
+    @ParameterizedTest
+    @CsvSource({"dev.quorate.kv, dev.quorate.kv", "dev.quorate.app, quorate.app"})
+    void automaticModulesUseOnlyWhatIsExportedToThem(String root, String module)
+            throws IOException {
+        List<String> readable = new ArrayList<>(List.of(root + "..", "dev.quorate.kv.."));
+        readable.addAll(
+                find(
+                        "exports (\\S+)(;| to[^;]*\\s" + Pattern.quote(module) + "[,;])",
+                        descriptors()));
+        noClasses()
+                .that()
+                .resideInAPackage(root + "..")
+                .should()
+                .dependOnClassesThat(
+                        JavaClass.Predicates.resideInAPackage("dev.quorate..")
+                                .and(
+                                        JavaClass.Predicates.resideOutsideOfPackages(
+                                                readable.toArray(String[]::new))))
+                .check(ALL);
+    }
+
+    /// The source text of all module descriptors.
+    private static String descriptors() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String module : List.of("core", "storage", "transport", "node", "admin", "sim")) {
+            text.append(
+                    Files.readString(
+                            Path.of("../quorate-" + module, "src/main/java/module-info.java")));
+        }
+        return text.toString();
+    }
+
+    private static List<String> find(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
     }
 }

@@ -6,36 +6,49 @@ import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The program of a released version, from `released/`, with the libraries of the current build.
-///
-/// `tools/released.sh` has made the file.
+/// The program of a release, built from git history, with the libraries of the current build.
 final class ReleasedProgram {
-    private static final String OWN_JARS = "quorate-";
+    private final Path home;
 
-    private final String programPath;
-    private final boolean hasLibraries;
-
-    /// @param version the commit that was released
-    ReleasedProgram(String version) {
-        Path jar = Path.of("..", "released", version + ".jar").toAbsolutePath().normalize();
-        assertThat(jar).exists();
-        programPath = jar.toString();
-        hasLibraries = false;
+    private ReleasedProgram(Path home) {
+        this.home = home;
     }
 
-    /// A release with its own libraries.
-    ///
-    /// @param target the directory `quorate-app/target` of its build
-    ReleasedProgram(Path target) {
-        assertThat(target.resolve("lib")).isDirectory();
-        programPath = target.resolve("*") + File.pathSeparator + target.resolve("lib/*");
-        hasLibraries = true;
+    /// Builds a commit into `target/released`, unless an earlier run has.
+    static synchronized ReleasedProgram build(String commit) throws IOException {
+        ProcessBuilder script =
+                new ProcessBuilder("../tools/released.sh", commit).redirectErrorStream(true);
+        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = script.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.onExit().join().exitValue()).as("%s", output).isZero();
+        return new ReleasedProgram(Path.of(output.lines().toList().getLast()));
+    }
+
+    /// The classes of all modules.
+    Path jar() {
+        return home.resolve("program.jar");
+    }
+
+    Path examples() {
+        return home.resolve("examples.jar");
+    }
+
+    Path exampleSources() {
+        return home.resolve("examples.zip");
+    }
+
+    /// The release's classes and the third-party libraries.
+    List<Path> classPath() throws IOException {
+        return Stream.concat(Stream.of(jar()), currentJars().stream().filter(jar -> !isOwn(jar)))
+                .toList();
     }
 
     /// Runs a command of `quorate`, which must succeed.
@@ -56,31 +69,34 @@ final class ReleasedProgram {
         List<String> command = new ArrayList<>(JavaCommand.of(arguments));
         // belongs to the current classes
         command.removeIf(option -> option.startsWith("-XX:AOTCache="));
-        int classPath = command.indexOf("-cp") + 1;
-        command.set(
-                classPath, programPath + (hasLibraries ? "" : libraries(command.get(classPath))));
+        command.set(command.indexOf("-cp") + 1, join(classPath()));
         return command;
     }
 
-    private static String libraries(String classPath) throws IOException {
-        StringBuilder libraries = new StringBuilder();
-        for (String element : classPath.split(File.pathSeparator, -1)) {
+    /// The jars of the current build's program, with its libraries.
+    static List<Path> currentJars() throws IOException {
+        List<Path> jars = new ArrayList<>();
+        for (String element :
+                System.getProperty("quorate.classpath").split(File.pathSeparator, -1)) {
             if (element.endsWith("*")) {
-                Path directory = Path.of(element.substring(0, element.length() - 1));
-                try (Stream<Path> files = Files.list(directory)) {
-                    files.sorted().forEach(file -> append(libraries, file));
+                try (Stream<Path> files = Files.list(Path.of(element).getParent())) {
+                    files.filter(file -> file.toString().endsWith(".jar"))
+                            .sorted()
+                            .forEach(jars::add);
                 }
             } else {
-                append(libraries, Path.of(element));
+                jars.add(Path.of(element));
             }
         }
-        return libraries.toString();
+        return jars;
     }
 
-    private static void append(StringBuilder libraries, Path file) {
-        String name = file.getFileName().toString();
-        if (name.endsWith(".jar") && !name.startsWith(OWN_JARS)) {
-            libraries.append(File.pathSeparator).append(file);
-        }
+    /// Whether a jar is a module of the current build.
+    static boolean isOwn(Path jar) {
+        return jar.getFileName().toString().startsWith("quorate-");
+    }
+
+    static String join(List<Path> classPath) {
+        return String.join(File.pathSeparator, classPath.stream().map(Path::toString).toList());
     }
 }

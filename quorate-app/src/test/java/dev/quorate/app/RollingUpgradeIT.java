@@ -12,26 +12,30 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import redis.clients.jedis.JedisCluster;
 
 /// Upgrades a cluster of the released build to the current one, node by node, while clients write.
 /// Until the upgrade is finalized, a node can return to the released build.
+@Tag("full")
 class RollingUpgradeIT {
     private static final int GROUPS = 2;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    // leaves the processors to the nodes that start
-    private static final ReleasedProgram RELEASED = new ReleasedProgram("2184bf9");
 
     @TempDir private Path directory;
 
-    @Test
-    void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized() throws Exception {
-        try (Fleet fleet = new Fleet(directory, RELEASED, "--groups", Integer.toString(GROUPS))) {
+    @ParameterizedTest
+    @EnumSource
+    void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized(ReleasedVersion release)
+            throws Exception {
+        try (Fleet fleet =
+                new Fleet(directory, release.program(), "--groups", Integer.toString(GROUPS))) {
             for (int i = 1; i <= Fleet.NODES; i++) {
-                fleet.launch(i, RELEASED);
+                fleet.launch(i, release.program());
             }
             for (int i = 1; i <= Fleet.NODES; i++) {
                 fleet.awaitReady(i);
@@ -40,31 +44,36 @@ class RollingUpgradeIT {
             try (JedisCluster jedis = Clusters.jedis(fleet.ready());
                     Load load = new Load(jedis, "upgrade:", 4)) {
                 load.awaitMore(100);
-                upgradeEachNode(fleet, load);
-                returnAndUpgradeAgain(fleet, load);
+                upgradeEachNode(fleet, load, release);
+                returnAndUpgradeAgain(fleet, load, release);
                 assertThat(fleet.run(1, "check").errors()).contains("finalize the upgrade");
                 assertThat(upgrade(fleet, "finalize")).contains("older builds are refused");
                 load.awaitMore(100);
                 verifyEachNode(fleet, load);
                 fleet.run(1, "check").expect(0);
             }
-            verifyThatTheReleasedBuildIsRefused(fleet);
+            verifyThatTheReleasedBuildIsRefused(fleet, release);
         }
     }
 
-    private static void upgradeEachNode(Fleet fleet, Load load) throws Exception {
+    private static void upgradeEachNode(Fleet fleet, Load load, ReleasedVersion release)
+            throws Exception {
         restart(fleet, load, 1);
         assertThat(upgrade(fleet, "mode", "manual")).contains("manual");
         restart(fleet, load, 2);
         assertThat(upgrade(fleet, "status"))
-                .contains("The cluster uses version 1. Some nodes support more");
+                .contains(
+                        "The cluster uses version "
+                                + release.clusterVersion()
+                                + ". Some nodes support more");
         restart(fleet, load, 3);
         awaitStatus(fleet, "each can return to its previous build");
     }
 
-    private static void returnAndUpgradeAgain(Fleet fleet, Load load) throws Exception {
+    private static void returnAndUpgradeAgain(Fleet fleet, Load load, ReleasedVersion release)
+            throws Exception {
         fleet.stop(3);
-        fleet.launch(3, RELEASED);
+        fleet.launch(3, release.program());
         fleet.awaitReady(3);
         awaitStatus(fleet, "Some nodes support more");
         load.awaitMore(100);
@@ -94,20 +103,25 @@ class RollingUpgradeIT {
         print("each node has everything; " + load.describe());
     }
 
-    private static void verifyThatTheReleasedBuildIsRefused(Fleet fleet) throws Exception {
+    private static void verifyThatTheReleasedBuildIsRefused(Fleet fleet, ReleasedVersion release)
+            throws Exception {
         Path catalog = new NodeDirectory(fleet.home(3)).catalog();
         await("node 3 has saved the cluster version")
                 .atMost(TIMEOUT)
                 .until(() ->
                         ClusterCatalog.load(catalog).clusterVersion() == ClusterVersion.LATEST);
         fleet.stop(3);
-        fleet.launch(3, RELEASED);
+        fleet.launch(3, release.program());
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();
-        assertThat(fleet.lastOutput(3))
-                .contains(
-                        "catalog has format "
-                                + ClusterVersion.LATEST
-                                + "; this build reads format 1");
+        String refusal =
+                switch (release) {
+                    case FIRST ->
+                            "catalog has format "
+                                    + ClusterVersion.LATEST
+                                    + "; this build reads format 1";
+                    case SECOND -> "the cluster was upgraded to " + ClusterVersion.LATEST;
+                };
+        assertThat(fleet.lastOutput(3)).contains(refusal);
     }
 
     private static void awaitStatus(Fleet fleet, String sentence) {

@@ -33,9 +33,8 @@ import redis.clients.jedis.Jedis;
 /// Five nodes under pipelined load, with `kill -9`, moves of vShards and backups at the same time.
 /// Ends with a clean history and equal replicas.
 ///
-/// `-Dsoak.seconds` sets the duration of the faults. With `-Dsoak.from`, the `quorate-app/target`
-/// of release 24ff7e1, that release founds the cluster, and the nodes are upgraded one by one
-/// meanwhile.
+/// `-Dsoak.seconds` sets the duration of the faults. With `-Dsoak.from=24ff7e1`, that release
+/// founds the cluster, and the nodes are upgraded one by one meanwhile.
 @Tag("full")
 class SoakIT {
     private static final int NODES = 5;
@@ -92,7 +91,7 @@ class SoakIT {
             return new Fleet(
                     directory.resolve("nodes"), NODES, 3, GROUPS, Map.of("check.interval", "5s"));
         }
-        ReleasedProgram release = new ReleasedProgram(Path.of(from).toAbsolutePath());
+        ReleasedProgram release = ReleasedProgram.build(from);
         IntStream.rangeClosed(1, NODES).forEach(i -> old.put(i, release));
         return new Fleet(
                 directory.resolve("nodes"),

@@ -165,6 +165,7 @@ public final class StateRestore {
     ///
     /// @param number from [#begin]
     /// @throws Failed if group 0 does not accept it
+    /// @hidden
     public void loadMetadata(String name, long number, MetadataRestore metadata) {
         RestoreState restore = new RestoreState(name.replace(' ', '_'), number, Stage.LOADING);
         for (int failures = 0; ; ) {

@@ -21,6 +21,8 @@ import java.util.function.Consumer;
 
 /// The client side of a node whose core is stepped by the caller: the routing, retries, backup and
 /// restore of [Quorate], without threads, links or files. For simulators; not thread-safe.
+///
+/// @hidden
 public final class SteppedNode implements Cluster {
     private final Scheduler scheduler;
     private final Consumer<NodeInput> core;

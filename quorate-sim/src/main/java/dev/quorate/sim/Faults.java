@@ -28,6 +28,7 @@ public final class Faults {
     /// @param delayMax longest network delay, except for late messages
     /// @param forceMin shortest disk force
     /// @param forceMax longest disk force, except on slow disks
+    /// @hidden
     public record Delays(
             Duration downMax, Duration delayMax, Duration forceMin, Duration forceMax) {}
 
@@ -59,10 +60,16 @@ public final class Faults {
         return lossesMax;
     }
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public Duration delayMin() {
         return DELAY_MIN;
     }
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public Delays delays() {
         return delays;
     }
@@ -92,6 +99,8 @@ public final class Faults {
     }
 
     /// Exactly the given kinds, with their frequency here or else their usual one.
+    ///
+    /// @hidden
     public Faults exactly(Collection<FaultKind> wanted) {
         EnumMap<FaultKind, Double> others = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : wanted) {

@@ -74,6 +74,8 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     }
 
     /// The value of a register, or a list with its log times; empty if it was never written.
+    ///
+    /// @hidden
     public long[] content(boolean isList, long number) {
         return state.content(isList, number);
     }
@@ -112,12 +114,16 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     }
 
     /// Sets [RegisterState#STRAY] without a log entry.
+    ///
+    /// @hidden
     public void stray(long value) {
         state.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
         durable.replace(/* isList= */ false, RegisterState.STRAY, new long[] {value});
     }
 
     /// The value of [RegisterState#STRAY].
+    ///
+    /// @hidden
     public long stray() {
         return state.read(RegisterState.STRAY);
     }

@@ -214,6 +214,8 @@ public record SimConfig(
 
     /// Upper bound of the number of events in a span of simulated time; more indicate an endless
     /// loop.
+    ///
+    /// @hidden
     public long eventsIn(Duration span) {
         double beats = 1e9 / timing.heartbeat().toNanos();
         double perSecond = 100_000 + beats * groups * replicas * 40;

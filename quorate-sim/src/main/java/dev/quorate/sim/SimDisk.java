@@ -228,6 +228,8 @@ public final class SimDisk implements Disk {
     }
 
     /// Copies all files. The returned action restores exactly these files.
+    ///
+    /// @hidden
     public Runnable copy() {
         TreeMap<String, byte[]> then = new TreeMap<>();
         names.forEach((name, inode) -> then.put(name, inode.seen.clone()));

@@ -17,10 +17,16 @@ public sealed class Violation extends RuntimeException {
     public static final class SafetyViolation extends Violation {
         private static final long serialVersionUID = 1L;
 
+        /// For the other packages of this module.
+        ///
+        /// @hidden
         public SafetyViolation(String message) {
             super(message);
         }
 
+        /// For the other packages of this module.
+        ///
+        /// @hidden
         public SafetyViolation(String message, Throwable cause) {
             super(message, cause);
         }
@@ -30,6 +36,9 @@ public sealed class Violation extends RuntimeException {
     public static final class LivenessViolation extends Violation {
         private static final long serialVersionUID = 1L;
 
+        /// For the other packages of this module.
+        ///
+        /// @hidden
         public LivenessViolation(String message) {
             super(message);
         }

@@ -95,6 +95,7 @@ public sealed interface JournalRecord {
         ///
         /// @param ordinal number of its last record
         /// @param replica hosted replica; 0 for none
+        /// @hidden
         public record Line(long group, int ordinal, long replica) {}
 
         public Account {

@@ -37,10 +37,16 @@ public record BulkFailure(Code code, Retry retry, String sentence) {
             this.number = number;
         }
 
+        /// For the other packages of this module.
+        ///
+        /// @hidden
         public int number() {
             return number;
         }
 
+        /// For the other packages of this module.
+        ///
+        /// @hidden
         public static @Nullable Code of(int number) {
             for (Code code : values()) {
                 if (code.number == number) {

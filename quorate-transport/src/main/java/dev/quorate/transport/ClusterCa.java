@@ -28,9 +28,14 @@ public final class ClusterCa {
     public static final Duration LEAF_VALIDITY = Duration.ofDays(30);
 
     private static final Duration ROOT_VALIDITY = Duration.ofDays(3650);
+
     // start of validity before the time of issue, so that nodes with slow clocks accept a new
     // certificate
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
     // position in X509Certificate.getKeyUsage
     private static final int KEY_CERT_SIGN = 5;
     private static final String KEY_FILE = "ca.key";
@@ -83,6 +88,7 @@ public final class ClusterCa {
     ///
     /// @throws IllegalArgumentException if the key is not the root's, the root may not sign
     ///   certificates, or it was created for another cluster
+    /// @hidden
     public static ClusterCa of(ClusterId cluster, PrivateKey key, X509Certificate root) {
         if (!Certificates.isP256(root.getPublicKey())) {
             throw new IllegalArgumentException("the key of the root is not on P-256");
@@ -217,6 +223,8 @@ public final class ClusterCa {
     }
 
     /// The private key: only to be sent to other nodes that issue certificates.
+    ///
+    /// @hidden
     public PrivateKey key() {
         return key;
     }

@@ -9,6 +9,9 @@ public final class EnrolmentRefused extends IOException {
 
     private final Retry retry;
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public EnrolmentRefused(EnrolmentReply.Refusal refusal) {
         super(refusal.sentence());
         retry = refusal.retry();

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 /// Settings of a node's links. Start from [#of]. Immutable.
 public final class LinksOptions {
     /// Limit of the bytes queued on lane 0 per peer: the largest frame and many small ones.
+    ///
+    /// @hidden
     public static final int URGENT_BYTES_MAX = Links.FRAME_BYTES_MAX + (1 << 20);
 
     /// Longest build name, in bytes of UTF-8.
@@ -252,6 +254,8 @@ public final class LinksOptions {
     }
 
     /// Address for bulk transfers.
+    ///
+    /// @hidden
     public InetSocketAddress bulkBind() {
         return new InetSocketAddress(bind.getAddress(), bulk.port());
     }

@@ -59,6 +59,8 @@ public final class LiveIdentity {
     }
 
     /// Time that a connection may stay open after its certificates became invalid.
+    ///
+    /// @hidden
     public Duration grace() {
         return grace;
     }

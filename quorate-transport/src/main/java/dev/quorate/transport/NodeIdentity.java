@@ -46,6 +46,8 @@ public final class NodeIdentity {
 
     /// Loads the key in a directory, or generates and stores one. A certificate request is stored
     /// next to it, because the public key cannot be derived from the private one.
+    ///
+    /// @hidden
     public static KeyPair loadOrCreateKey(Path directory) throws IOException {
         Path tls = directory.resolve(DIRECTORY);
         Path file = tls.resolve(KEY_FILE);
@@ -218,10 +220,16 @@ public final class NodeIdentity {
         return roots;
     }
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public PrivateKey key() {
         return key;
     }
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public static Bytes spkiSha256(X509Certificate certificate) {
         return Certificates.spkiSha256(certificate.getPublicKey());
     }

@@ -19,6 +19,8 @@ public record PeerDiscovery(HostNames names, List<InetSocketAddress> seeds) {
     }
 
     /// Resolves an address; empty if its name is unknown. Blocks if the address has a host name.
+    ///
+    /// @hidden
     public List<InetSocketAddress> lookUp(InetSocketAddress place) {
         if (!place.isUnresolved()) {
             return List.of(place);

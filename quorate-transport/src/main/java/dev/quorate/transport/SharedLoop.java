@@ -15,6 +15,9 @@ import java.util.concurrent.Executor;
 public final class SharedLoop extends SingleThreadIoEventLoop {
     private final Queue<Runnable> afterReading = new ConcurrentLinkedQueue<>();
 
+    /// For the other packages of this module.
+    ///
+    /// @hidden
     public SharedLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
         super(group, executor, handlers);
     }

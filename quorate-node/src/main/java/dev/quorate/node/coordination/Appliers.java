@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the appliers that the application has registered on a node, and watches them. Used by
 /// [dev.quorate.node.Quorate]. Thread-safe; no applier is called under a lock.
+///
+/// @hidden
 public final class Appliers {
     private static final Logger LOG = LoggerFactory.getLogger(Appliers.class);
     private static final Duration PAUSE = Duration.ofMillis(100);

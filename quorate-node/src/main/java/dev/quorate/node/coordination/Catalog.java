@@ -37,6 +37,8 @@ public final class Catalog {
     private final Appliers appliers;
 
     /// Used by [dev.quorate.node.Quorate].
+    ///
+    /// @hidden
     public Catalog(GroupZero zero, NodeBoot self, Appliers appliers) {
         this(new MetadataClient(zero, self), appliers);
     }

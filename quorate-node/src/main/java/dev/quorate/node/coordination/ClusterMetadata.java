@@ -9,6 +9,8 @@ public final class ClusterMetadata {
     private final Appliers appliers;
 
     /// Used by [dev.quorate.node.Quorate].
+    ///
+    /// @hidden
     public ClusterMetadata(Appliers appliers) {
         this.appliers = appliers;
     }

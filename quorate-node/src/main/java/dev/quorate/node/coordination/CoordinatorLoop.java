@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /// Runs a node's [Coordinator]; not for applications. Callers step it under a lock. A platform
 /// thread advances it and sends its proposals; that thread runs no code of the application, and
 /// exists only while there is work. Thread-safe.
+///
+/// @hidden
 public final class CoordinatorLoop {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLoop.class);
     private static final long YIELD_NANOS = 100_000;

@@ -41,6 +41,8 @@ public final class ReplicaChecks {
     private final MetadataClient metadata;
 
     /// Used by [dev.quorate.node.Quorate].
+    ///
+    /// @hidden
     public ReplicaChecks(GroupZero zero, NodeBoot self) {
         this.zero = zero;
         metadata = new MetadataClient(zero, self);

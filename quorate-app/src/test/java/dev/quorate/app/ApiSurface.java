@@ -1,0 +1,97 @@
+package dev.quorate.app;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Defines the API: the classes that applications may use, and that later versions must keep.
+final class ApiSurface {
+    private static final String OURS = "dev.quorate.";
+    private static final Set<String> PACKAGES =
+            Set.of("api", "types", "service", "node", "node.config", "node.coordination");
+
+    /// What the manuals and examples use outside these packages.
+    private static final Set<String> CLASSES =
+            Set.of(
+                    "admin.NodeAdmin",
+                    "admin.NodeMetrics",
+                    "app.AdminInterface",
+                    "kv.KeyWatch",
+                    "kv.KvStateMachines",
+                    "node.directory.StartRefused",
+                    "sim.ServiceSimulation",
+                    "sim.StateMachineContract",
+                    "transport.JoinToken");
+
+    /// Public only for Quorate's other packages, and `@hidden` in Javadoc.
+    private static final Set<String> HIDDEN =
+            Set.of(
+                    "node.SteppedNode",
+                    "node.coordination.Appliers",
+                    "node.coordination.CoordinatorLoop");
+
+    private ApiSurface() {}
+
+    /// The API's own classes in a build, nested ones included.
+    static Stream<JavaClass> declared(JavaClasses build) {
+        return build.stream().filter(type -> isOurs(type) && isDeclared(type));
+    }
+
+    /// The names of the API's own classes and of those that their signatures name.
+    static List<String> promised(JavaClasses build) {
+        return declared(build)
+                .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
+                .map(JavaClass::getName)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Quorate's classes in the supertypes and the public and protected members of a class.
+    static Stream<JavaClass> namedBy(JavaClass type) {
+        List<JavaType> header = new ArrayList<>(type.getInterfaces());
+        type.getSuperclass().ifPresent(header::add);
+        header.addAll(type.getTypeParameters());
+        Set<JavaClass> named = new HashSet<>();
+        header.forEach(part -> named.addAll(part.getAllInvolvedRawTypes()));
+        type.getMembers().stream()
+                .filter(ApiSurface::isVisible)
+                .forEach(member -> named.addAll(member.getAllInvolvedRawTypes()));
+        type.getCodeUnits().stream()
+                .filter(ApiSurface::isVisible)
+                .forEach(member -> named.addAll(member.getExceptionTypes()));
+        return named.stream().filter(one -> isOurs(one) && isVisible(one));
+    }
+
+    /// The name of a class or package without `dev.quorate.`.
+    static String shortName(String name) {
+        return name.substring(OURS.length());
+    }
+
+    private static boolean isDeclared(JavaClass type) {
+        return isVisible(type)
+                && !HIDDEN.contains(shortName(type.getName()))
+                && type.getEnclosingClass()
+                        .map(ApiSurface::isDeclared)
+                        .orElseGet(() ->
+                                PACKAGES.contains(shortName(type.getPackageName()))
+                                        || CLASSES.contains(shortName(type.getName())));
+    }
+
+    private static boolean isOurs(JavaClass type) {
+        return type.getName().startsWith(OURS);
+    }
+
+    private static boolean isVisible(HasModifiers element) {
+        Set<JavaModifier> modifiers = element.getModifiers();
+        return modifiers.contains(JavaModifier.PUBLIC)
+                || modifiers.contains(JavaModifier.PROTECTED);
+    }
+}

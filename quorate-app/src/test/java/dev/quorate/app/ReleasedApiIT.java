@@ -1,0 +1,263 @@
+package dev.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.sim.ServiceSimulation;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiHasAccessModifier;
+import japicmp.model.JApiMethod;
+import japicmp.model.JApiParameter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
+import javax.tools.ToolProvider;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Programs written for the [ApiSurface] of a release compile and run with the current build.
+@Tag("full")
+class ReleasedApiIT {
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @EnumSource
+    void japicmpFindsNoIncompatibleChange(ReleasedVersion version) throws Exception {
+        ReleasedProgram release = version.program();
+        List<String> promised = promised(release);
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setNoAnnotations(true);
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(release.classPath().stream().map(Path::toString).toList());
+        options.setNewClassPath(currentJars().stream().map(Path::toString).toList());
+
+        List<JApiClass> compared =
+                new JarArchiveComparator(options)
+                                .compare(
+                                        List.of(archive(release.jar())),
+                                        currentJars().stream()
+                                                .filter(ReleasedProgram::isOwn)
+                                                .map(ReleasedApiIT::archive)
+                                                .toList())
+                                .stream()
+                                .filter(type -> promised.contains(type.getFullyQualifiedName()))
+                                .toList();
+
+        assertThat(compared).hasSameSizeAs(promised);
+        assertThat(compared.stream().flatMap(ReleasedApiIT::breaks)).isEmpty();
+    }
+
+    /// japicmp accepts changes that break record patterns and exhaustive switches.
+    @ParameterizedTest
+    @EnumSource
+    void recordsSealedTypesAndInterfacesKeepTheirShape(ReleasedVersion version) throws Exception {
+        ReleasedProgram release = version.program();
+        List<URL> jars = new ArrayList<>();
+        for (Path jar : release.classPath()) {
+            jars.add(jar.toUri().toURL());
+        }
+        SoftAssertions softly = new SoftAssertions();
+        try (URLClassLoader released =
+                new URLClassLoader(
+                        jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            for (String name : promised(release)) {
+                List<String> shape = shape(released.loadClass(name));
+                try {
+                    softly.assertThat(shape(getClass().getClassLoader().loadClass(name)))
+                            .as(name)
+                            .containsAll(shape);
+                } catch (ClassNotFoundException e) {
+                    softly.fail(name + " is gone");
+                }
+            }
+        }
+        softly.assertAll();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void releasedExamplesCompile(ReleasedVersion version) throws Exception {
+        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+        try (FileSystem zip = FileSystems.newFileSystem(version.program().exampleSources());
+                Stream<Path> entries = Files.walk(zip.getPath("/"));
+                StandardJavaFileManager files =
+                        javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            files.setLocationFromPaths(StandardLocation.CLASS_PATH, currentJars());
+            files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
+            List<Path> sources = entries.filter(Files::isRegularFile).toList();
+            StringWriter errors = new StringWriter();
+
+            boolean isCompiled =
+                    javac.getTask(
+                                    errors,
+                                    files,
+                                    null,
+                                    List.of("-proc:none"),
+                                    null,
+                                    files.getJavaFileObjectsFromPaths(sources))
+                            .call();
+
+            assertThat(isCompiled).as("%s", errors).isTrue();
+        }
+        assertThat(directory.resolve("dev/quorate/examples/ReplicatedCounter.class")).exists();
+    }
+
+    @Test
+    void releasedCountersExampleContinuesWithTheCurrentJars() throws Exception {
+        ReleasedProgram release = ReleasedVersion.SECOND.program();
+        assertThat(runCounters(release, release.classPath())).contains("start 1");
+        assertThat(runCounters(release, currentJars())).contains("start 2");
+    }
+
+    private List<String> runCounters(ReleasedProgram release, List<Path> jars) throws Exception {
+        List<Path> classPath = new ArrayList<>(jars);
+        classPath.addFirst(release.examples());
+        Path output = directory.resolve("output");
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                ReleasedProgram.join(classPath),
+                                "dev.quorate.examples.Counters",
+                                directory.resolve("node").toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("Counters has ended").isTrue();
+            assertThat(process.exitValue()).as("%s", Files.readString(output)).isZero();
+            return Files.readAllLines(output);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static List<String> promised(ReleasedProgram release) throws IOException {
+        try (JarFile jar = new JarFile(release.jar().toFile())) {
+            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar));
+            assertThat(promised)
+                    .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach");
+            return promised;
+        }
+    }
+
+    /// The packaged program and the test kit.
+    private static List<Path> currentJars() throws Exception {
+        List<Path> jars = new ArrayList<>(ReleasedProgram.currentJars());
+        jars.add(
+                Path.of(
+                        ServiceSimulation.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI()));
+        return jars;
+    }
+
+    private static JApiCmpArchive archive(Path jar) {
+        return new JApiCmpArchive(jar.toFile(), "0");
+    }
+
+    private static Stream<String> breaks(JApiClass type) {
+        String name = type.getFullyQualifiedName();
+        return Stream.of(
+                        breaks(name, type),
+                        breaks(name, type.getSuperclass()),
+                        type.getInterfaces().stream()
+                                .flatMap(one ->
+                                        breaks(
+                                                name + " implements " + one.getFullyQualifiedName(),
+                                                one)),
+                        type.getFields().stream()
+                                .filter(ReleasedApiIT::wasVisibleOrIsNew)
+                                .flatMap(one -> breaks(name + "." + one.getName(), one)),
+                        Stream.concat(type.getConstructors().stream(), type.getMethods().stream())
+                                .filter(ReleasedApiIT::wasVisibleOrIsNew)
+                                .flatMap(one -> memberBreaks(name, one)))
+                .flatMap(found -> found);
+    }
+
+    private static Stream<String> breaks(String name, JApiCompatibility element) {
+        return element.getCompatibilityChanges().stream()
+                .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+                .map(change -> name + ": " + change.getType());
+    }
+
+    private static Stream<String> memberBreaks(String type, JApiBehavior member) {
+        String name =
+                type
+                        + "."
+                        + member.getName()
+                        + member.getParameters().stream().map(JApiParameter::getType).toList();
+        List<JApiCompatibility> parts = new ArrayList<>(member.getParameters());
+        parts.add(member);
+        if (member instanceof JApiMethod method) {
+            parts.add(method.getReturnType());
+        }
+        return parts.stream().flatMap(part -> breaks(name, part));
+    }
+
+    private static boolean wasVisibleOrIsNew(JApiHasAccessModifier member) {
+        AccessModifier access =
+                member.getAccessModifier().getOldModifier().orElse(AccessModifier.PUBLIC);
+        return access == AccessModifier.PUBLIC || access == AccessModifier.PROTECTED;
+    }
+
+    /// The lists of a type to which nothing may be added.
+    private static List<String> shape(Class<?> type) {
+        List<String> shape = new ArrayList<>();
+        if (type.isSealed()) {
+            shape.add(
+                    "permits "
+                            + Stream.of(type.getPermittedSubclasses())
+                                    .map(Class::getName)
+                                    .sorted()
+                                    .toList());
+        } else if (type.isInterface()) {
+            shape.add(
+                    "abstract methods "
+                            + Stream.of(type.getMethods())
+                                    .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                                    .map(method ->
+                                            method.getName() + "/" + method.getParameterCount())
+                                    .sorted()
+                                    .toList());
+        }
+        // settings are only read, and there will be more
+        if (type.isRecord() && !type.getPackageName().endsWith(".config")) {
+            shape.add(
+                    "components "
+                            + Stream.of(type.getRecordComponents())
+                                    .map(part -> part.getGenericType().getTypeName())
+                                    .toList());
+        }
+        return shape;
+    }
+}

@@ -1,0 +1,32 @@
+package dev.quorate.app;
+
+import dev.quorate.types.ClusterVersion;
+import java.io.IOException;
+
+/// The releases with which the current build must be compatible.
+enum ReleasedVersion {
+    FIRST("2184bf9", ClusterVersion.V1),
+    SECOND("24ff7e1", ClusterVersion.V3);
+
+    private final String commit;
+    private final int clusterVersion;
+
+    ReleasedVersion(String commit, int clusterVersion) {
+        this.commit = commit;
+        this.clusterVersion = clusterVersion;
+    }
+
+    ReleasedProgram program() throws IOException {
+        return ReleasedProgram.build(commit);
+    }
+
+    /// The newest cluster version that the release supports.
+    int clusterVersion() {
+        return clusterVersion;
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -196,6 +197,7 @@ class AdminInterfaceTest {
     }
 
     @Test
+    @Tag("full")
     void theLoadOfGroupsIsShown() throws Exception {
         byte[] get = QueryCodec.encode(new KvQuery.Get(Bytes.utf8("key"))).toByteArray();
 

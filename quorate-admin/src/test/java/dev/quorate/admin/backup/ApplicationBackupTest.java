@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backup, restore and recovery of other machines than the store's.
+@Tag("full")
 class ApplicationBackupTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Service<String, Void, Integer> TEXTS = Json.service("texts", Texts::new);

@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups of one node: their files, and restores that fail or are interrupted.
+@Tag("full")
 class BackupJobsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Bytes LARGE = Bytes.wrap(new byte[300_000]);

@@ -40,8 +40,11 @@ record Successor(@Nullable Member replica, Outcome.@Nullable Rejected refusal) {
     }
 
     private static boolean isSilent(Raft raft, Member voter, long sinceNanos) {
-        return raft.contacts().stream()
-                .anyMatch(one -> one.replica().equals(voter) && one.atNanos() - sinceNanos < 0);
+        // the followers of a sleeping group have agreed to be silent
+        return !raft.isAsleep()
+                && raft.contacts().stream()
+                        .anyMatch(one ->
+                                one.replica().equals(voter) && one.atNanos() - sinceNanos < 0);
     }
 
     private static Successor refusal(Code code, Retry retry, String sentence) {

@@ -11,19 +11,23 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MigrationScenarioTest {
     private static final GroupId G1 = new GroupId(1);
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    @Test
-    void aRequestedTransferIsRecorded() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void aRequestedTransferIsRecordedAlsoIfTheGroupWasAsleep(int idleSeconds) {
         Simulation cluster =
                 Scenario.upgraded(
                                 new Simulation("migrations", 1, SimConfig.ordinary(3, 1))
                                         .startAll(),
                                 3)
-                        .settle();
+                        .settle()
+                        .run(Duration.ofSeconds(idleSeconds));
         NodeId next = new NodeId(cluster.leader(G1).orElseThrow().value() % 3 + 1);
 
         cluster.transfer(G1, next);

@@ -117,7 +117,7 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
                                     id, answer.status().ready() ? "degraded" : "not ready", cause));
         }
         for (ClusterInfo.Subsystem part : answer.info().subsystems()) {
-            if (!part.trouble().isEmpty() && !part.trouble().equals(cause)) {
+            if (!part.trouble().isEmpty() && (cause == null || !cause.endsWith(part.trouble()))) {
                 problems.add("Node %d, %s: %s.".formatted(id, part.name(), part.trouble()));
             }
         }

@@ -58,7 +58,7 @@ public final class ClusterImport {
         if (isUpgraded) {
             restore.loadMetadata(name, number, metadata);
             remarks =
-                    " Restored %d settings and %d sequences. "
+                    " Restored settings: %d; sequences: %d. "
                                     .formatted(saved.settings().size(), saved.sequences().size())
                             + (SavedMetadata.of(target.state().view())
                                             .catalog()

@@ -68,7 +68,6 @@
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
     <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
     <tests.tags>!full</tests.tags>
-    <crash.rounds>1</crash.rounds>
     <service.seeds>3</service.seeds>
     <sim.seconds>0</sim.seconds>
     <sim.seedsMin>20</sim.seedsMin>
@@ -301,7 +300,6 @@
       <id>full</id>
       <properties>
         <tests.tags>full | sized</tests.tags>
-        <crash.rounds>5</crash.rounds>
         <service.seeds>20</service.seeds>
         <sim.seconds>90</sim.seconds>
         <sim.seedsMin>300</sim.seedsMin>
@@ -319,10 +317,11 @@
       <properties><tests.tags>any() | none()</tests.tags></properties>
     </profile>
     <profile>
-      <!-- the full checks; `-Dfast` leaves them out for the inner loop -->
-      <id>checked</id>
-      <activation><property><name>!fast</name></property></activation>
+      <!-- Error Prone and NullAway, for `./build check` and CI: they triple the time of compiling -->
+      <id>lint</id>
       <build>
+        <!-- classes that another build has compiled would not be checked -->
+        <directory>${project.basedir}/target/lint</directory>
         <pluginManagement>
           <plugins>
             <plugin>

@@ -29,7 +29,7 @@ import redis.clients.jedis.JedisCluster;
 /// while it starts.
 ///
 /// More rounds: `./build crash --rounds N`. Same random choices: `-Dcrash.seed=SEED`.
-@Tag("sized")
+@Tag("full")
 class CrashIT {
     private static final int GROUPS = 16;
     private static final int WRITERS = 6;

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
@@ -110,6 +111,7 @@ class DevIT {
     }
 
     @Test
+    @Tag("full")
     void differentOptionsForAnExistingClusterAreRefused() throws Exception {
         try (DevProcess dev = Clusters.start(directory, "--nodes", "1", "--groups", "2")) {
             assertThat(dev.stop()).isTrue();

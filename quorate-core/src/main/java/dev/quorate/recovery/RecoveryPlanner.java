@@ -83,7 +83,7 @@ final class RecoveryPlanner {
             if (data.isForeign() && hasOwnerChanges()) {
                 throw RecoveryRefused.needsMachines(
                         "vShards have moved or were restored, and the logs have commands that this"
-                            + " program cannot apply");
+                                + " program cannot apply");
             }
             long lostIndexes = Math.max(0, data.lastEpoch() - view.index());
             RecoveryPlan plan =

@@ -58,6 +58,7 @@ class StoreScenarioTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aSeedGivesTheSameRunEachTime(StoreScenario scenario) {
         Report first = scenario.run(6);
         assertThat(scenario.run(6)).isEqualTo(first);

@@ -2,7 +2,6 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
-import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.session.SessionCommand;

@@ -8,7 +8,6 @@ import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.service.Change;
-import dev.quorate.service.ChangeReport;
 import dev.quorate.service.WatchCursor;
 import dev.quorate.service.WatchCursor.Step;
 import dev.quorate.service.WatchRequest;

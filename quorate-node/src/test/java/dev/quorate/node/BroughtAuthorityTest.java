@@ -19,11 +19,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster under authorities that a company hands out: intermediates, which may make certificates
 /// and no further authorities.
+@Tag("full")
 class BroughtAuthorityTest {
     @TempDir Path directory;
     private Trio trio;

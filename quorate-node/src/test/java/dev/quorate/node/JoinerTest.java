@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Joins against a running cluster of one, interrupted after each step.
+@Tag("full")
 class JoinerTest {
     private static final NodeId FIRST = new NodeId(1);
 

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A whole cluster of two versions: that of now, and the oldest it still speaks with.
+@Tag("full")
 class MixedClusterTest {
     @TempDir private Path directory;
     private Trio trio;

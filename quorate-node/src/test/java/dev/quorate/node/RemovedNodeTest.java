@@ -10,10 +10,12 @@ import dev.quorate.types.NodeId;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that its cluster gives up while nobody can tell it, over real links and files.
+@Tag("full")
 class RemovedNodeTest {
     private static final GroupId GROUP = new GroupId(1);
     private static final NodeId THIRD = new NodeId(3);

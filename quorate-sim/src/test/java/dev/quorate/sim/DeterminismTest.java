@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DeterminismTest {
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aSeedGivesTheSameRunTwice(Scenario scenario) {
         Report first = scenario.run(5);
         Report second = scenario.run(5);

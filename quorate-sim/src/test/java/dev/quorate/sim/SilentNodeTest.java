@@ -9,11 +9,13 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// No replica is placed on a node that is silent, long before its replicas are replaced.
+@Tag("full")
 class SilentNodeTest {
     private static final NodeId N4 = new NodeId(4);
     private static final NodeId N5 = new NodeId(5);

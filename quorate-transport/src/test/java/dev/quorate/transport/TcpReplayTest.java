@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A recorded TCP connection is replayed.
+@Tag("full")
 class TcpReplayTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int FRAMES = 50;

@@ -2,8 +2,6 @@ package dev.quorate.node.coordination;
 
 import dev.quorate.coordination.CoordinationCall;
 import dev.quorate.metadata.NodeBoot;
-import dev.quorate.node.RejectedException;
-import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
 import java.util.Objects;

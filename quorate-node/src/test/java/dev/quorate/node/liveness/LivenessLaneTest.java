@@ -19,9 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three detectors on real threads and clocks.
+@Tag("full")
 class LivenessLaneTest {
     private static final ClusterId CLUSTER = new ClusterId(3, 4);
     private static final Duration PATIENCE = Duration.ofSeconds(60);

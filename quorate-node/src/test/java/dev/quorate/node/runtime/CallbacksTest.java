@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class CallbacksTest {
     }
 
     @Test
+    @Tag("full")
     void aReactorThatACallbackBlocksIsVisible() {
         CountDownLatch over = new CountDownLatch(1);
         try (Quorate node = Quorate.startSingle(directory, group -> new Registers())) {

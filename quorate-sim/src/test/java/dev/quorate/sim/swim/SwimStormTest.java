@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// All faults at once, at random, then none. `-Dsim.seed=N` runs one seed, `-Dsim.seeds=N` runs
 /// more.
+@Tag("full")
 class SwimStormTest {
     private static final Duration AGREEMENT = Duration.ofSeconds(60);
 

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -36,6 +37,7 @@ class JournalDamageTest {
     private final CrashDisk disk = new CrashDisk();
 
     @Test
+    @Tag("full")
     void everyFlippedBitInForcedRecordsIsReported() {
         // given three segments that are recorded as forced
         write(12, 700);

@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.GroupStatus;
 import dev.quorate.sim.invariant.MigrationCheck;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
@@ -10,6 +11,7 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,15 +21,25 @@ class MigrationScenarioTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 30})
-    void aRequestedTransferIsRecordedAlsoIfTheGroupWasAsleep(int idleSeconds) {
+    @ValueSource(booleans = {false, true})
+    void aRequestedTransferIsRecordedAlsoIfTheGroupWasAsleep(boolean sleeps) {
         Simulation cluster =
                 Scenario.upgraded(
                                 new Simulation("migrations", 1, SimConfig.ordinary(3, 1))
                                         .startAll(),
                                 3)
-                        .settle()
-                        .run(Duration.ofSeconds(idleSeconds));
+                        .settle();
+        if (sleeps) {
+            BooleanSupplier isAsleep =
+                    () ->
+                            cluster.leader(G1)
+                                    .flatMap(leader -> cluster.node(leader).status(G1))
+                                    .filter(GroupStatus::asleep)
+                                    .isPresent();
+            // simulated groups sleep for a second between two comparisons of their replicas
+            cluster.runUntil("sleep", isAsleep, LIMIT).run(Duration.ofMillis(900));
+            assertThat(isAsleep.getAsBoolean()).isTrue();
+        }
         NodeId next = new NodeId(cluster.leader(G1).orElseThrow().value() % 3 + 1);
 
         cluster.transfer(G1, next);

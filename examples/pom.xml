@@ -13,6 +13,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <tests.parallel>true</tests.parallel>
   </properties>
 
   <dependencies>

@@ -7,6 +7,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The examples on three processes: each node is killed once, then all of them.
 @Tag("full")
 class ExamplesIT {
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000);
+
     @TempDir Path directory;
 
     private List<ExampleProcess> nodes = List.of();
@@ -48,7 +51,7 @@ class ExamplesIT {
 
     /// Below the ports that `quorate dev` chooses in tests that run at the same time.
     static int freePorts() throws IOException {
-        for (int port = 10_000; port < 12_000; port += 4) {
+        for (int port = NEXT_PORT.getAndAdd(8); port < 12_000; port = NEXT_PORT.getAndAdd(8)) {
             if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
                 return port;
             }

@@ -3,11 +3,10 @@ package dev.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.node.Founders;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +62,7 @@ class LedgerDisasterIT {
 
         ExampleProcess restored = found("new", 1, 5);
         assertThat(quorate(0, "restore", backups, "--dir", directory.resolve("new/node-1")))
-                .contains("1 settings and 1 sequences");
+                .contains("settings: 1; sequences: 1");
         assertHasBooksAndDefinitions(restored, token);
         assertThat(restored.execute("show later")).isEqualTo("{}");
         assertThat(restored.execute("invoice")).isEqualTo("2");
@@ -103,10 +103,7 @@ class LedgerDisasterIT {
     private ExampleProcess found(String name, int size, int groups) throws IOException {
         Path home = directory.resolve(name);
         int port = ExamplesIT.freePorts();
-        int adminPort;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            adminPort = free.getLocalPort();
-        }
+        int adminPort = new FreePorts(new Random()).any();
         List<Founders.Founder> founders = new ArrayList<>();
         List<ExampleProcess> nodes = new ArrayList<>();
         for (int n = 1; n <= size; n++) {

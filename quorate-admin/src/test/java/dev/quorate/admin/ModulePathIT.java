@@ -6,8 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,11 +77,8 @@ class ModulePathIT {
                                 "-m",
                                 "acme/acme.Shop",
                                 directory.toString()));
-        try (var one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                var two = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            command.add(Integer.toString(one.getLocalPort()));
-            command.add(Integer.toString(two.getLocalPort()));
-        }
+        command.add(Integer.toString(LinkPorts.next()));
+        command.add(Integer.toString(LinkPorts.next()));
         Path output = directory.resolve("output");
         Process shop =
                 new ProcessBuilder(command)

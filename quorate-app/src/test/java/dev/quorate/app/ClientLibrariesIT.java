@@ -3,6 +3,7 @@ package dev.quorate.app;
 import dev.quorate.app.cluster.DevProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -10,12 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 
 /// Existing Redis clients on one cluster. They take turns, because each kills and restarts a node.
 @Execution(ExecutionMode.SAME_THREAD)
 @Tag("full")
 class ClientLibrariesIT {
-    static DevProcess dev;
+    private static DevProcess dev;
 
     @TempDir private static Path home;
 
@@ -27,6 +30,24 @@ class ClientLibrariesIT {
     @AfterAll
     static void stopCluster() {
         dev.close();
+    }
+
+    /// The cluster, without the keys of the clients before.
+    static DevProcess emptyCluster() {
+        HostAndPort plain = HostAndPort.from(dev.ready().nodes().getFirst().plain());
+        Awaitility.await("FLUSHALL")
+                .atMost(Clusters.READY)
+                .ignoreExceptions()
+                .until(() -> {
+                    try (Jedis jedis =
+                            new Jedis(
+                                    plain.getHost(),
+                                    plain.getPort(),
+                                    (int) Clusters.READY.toMillis())) {
+                        return jedis.flushAll().equals("OK");
+                    }
+                });
+        return dev;
     }
 
     @Nested

@@ -54,7 +54,7 @@ abstract class JavaScriptCases {
                         .start();
         assertThat(npm.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).as("npm ci has ended").isTrue();
         assertThat(npm.exitValue()).as("npm ci: " + Files.readString(printed)).isZero();
-        dev = ClientLibrariesIT.dev;
+        dev = ClientLibrariesIT.emptyCluster();
     }
 
     @Test

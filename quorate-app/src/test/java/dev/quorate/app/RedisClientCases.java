@@ -70,7 +70,7 @@ abstract class RedisClientCases {
 
     @BeforeAll
     static void useCluster() {
-        dev = ClientLibrariesIT.dev;
+        dev = ClientLibrariesIT.emptyCluster();
     }
 
     @Test

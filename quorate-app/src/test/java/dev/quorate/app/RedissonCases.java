@@ -33,7 +33,7 @@ abstract class RedissonCases {
 
     @BeforeAll
     static void start() {
-        dev = ClientLibrariesIT.dev;
+        dev = ClientLibrariesIT.emptyCluster();
         Config config = new Config();
         config.useClusterServers()
                 .addNodeAddress(

@@ -49,7 +49,7 @@ abstract class SpringCases {
 
     @BeforeAll
     static void start() {
-        dev = ClientLibrariesIT.dev;
+        dev = ClientLibrariesIT.emptyCluster();
         connections = connect(LIMIT);
     }
 

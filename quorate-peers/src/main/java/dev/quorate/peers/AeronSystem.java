@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class AeronSystem implements PeerSystem {
     private static final int QUEUE = 1 << 14;
     private static final long KEEPALIVE_NANOS = 1_000_000_000;
+
+    /// A member has the leader's role before its election is complete and it takes clients.
+    private static final long CONNECT_NANOS = 50_000_000_000L;
+
     private static final String CLIENT = "aeron:ipc?term-length=4m";
 
     private final List<AeronMember> members = new ArrayList<>();
@@ -81,6 +85,7 @@ final class AeronSystem implements PeerSystem {
                                 new AeronCluster.Context()
                                         .aeron(aeron)
                                         .ownsAeronClient(false)
+                                        .messageTimeoutNs(CONNECT_NANOS)
                                         .egressListener(answers())
                                         .idleStrategy(AeronMember.idle())
                                         .ingressChannel(CLIENT)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.LinkPorts;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.Founders;
@@ -21,8 +22,6 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -110,15 +109,9 @@ class ApplicationBackupTest {
         byte[] word = Bytes.utf8("apple").toByteArray();
         VShardId vshard = KeySlot.vshardOf(word);
         List<Path> survivors = List.of(directory.resolve("1"));
-        try (var one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                var two = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            Founders.prepare(
-                    new Founders.Plan(
-                            List.of(founder("1", one), founder("2", two)),
-                            2,
-                            2,
-                            directory.resolve("ca")));
-        }
+        Founders.prepare(
+                new Founders.Plan(
+                        List.of(founder("1"), founder("2")), 2, 2, directory.resolve("ca")));
         try (Quorate node = start("1");
                 Quorate _ = start("2")) {
             assertThat(node.awaitReady(LIMIT)).isTrue();
@@ -148,10 +141,10 @@ class ApplicationBackupTest {
         }
     }
 
-    private Founders.Founder founder(String name, DatagramSocket port) {
+    private Founders.Founder founder(String name) {
         return new Founders.Founder(
                 directory.resolve(name),
-                "127.0.0.1:" + port.getLocalPort(),
+                "127.0.0.1:" + LinkPorts.next(),
                 "",
                 "",
                 Map.of("journal.segment", "16MiB", "limits.drain", "100ms"));

@@ -39,12 +39,13 @@ final class Mutants {
             String sentence,
             String scenario,
             List<Hunk> hunks) {
-        /// The package of the source, below `dev.quorate`.
+        /// The top package of the source below `dev.quorate`: tests of a subpackage are often in
+        /// its neighbours.
         String packageName() {
             return file.getParent()
                     .toString()
                     .replaceFirst(".*/dev/quorate/", "")
-                    .replace('/', '.');
+                    .replaceFirst("/.*", "");
         }
 
         /// What attacks it first; see `Attack`.

@@ -70,7 +70,7 @@
     <tests.tags>!full</tests.tags>
     <service.seeds>3</service.seeds>
     <sim.seconds>0</sim.seconds>
-    <sim.seedsMin>20</sim.seedsMin>
+    <sim.seedsMin>0</sim.seedsMin>
     <!-- two classes at a time, in modules whose tests wait more than they compute -->
     <tests.parallel>false</tests.parallel>
     <tests.junit>

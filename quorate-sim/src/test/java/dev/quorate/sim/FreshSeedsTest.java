@@ -9,15 +9,18 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs new seeds of all scenarios: as many as the time allows, but at least a given number. The
-/// first seed follows from the commit, so that every machine runs the same ones.
+/// Runs new seeds of all scenarios: as many as the time allows, but at least one each and a given
+/// number. The first seed follows from the commit, so that every machine runs the same ones.
 ///
 /// System properties: `sim.seeds` (maximum number of runs, 2000), `sim.seedsMin` (minimum, 300),
 /// `sim.seconds` (time after which the minimum is enough, 90), `sim.base` (first seed).
 @Tag("sized")
 class FreshSeedsTest {
     private static final long RUNS_MAX = Long.getLong("sim.seeds", 2_000);
-    private static final long RUNS_MIN = Math.min(RUNS_MAX, Long.getLong("sim.seedsMin", 300));
+    private static final long RUNS_MIN =
+            Math.min(
+                    RUNS_MAX,
+                    Math.max(Scenario.values().length, Long.getLong("sim.seedsMin", 300)));
     private static final long SECONDS = Long.getLong("sim.seconds", 90);
 
     @Test

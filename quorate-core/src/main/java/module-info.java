@@ -43,6 +43,11 @@ module dev.quorate.core {
     exports dev.quorate.swim to
             dev.quorate.node,
             dev.quorate.sim;
+    exports dev.quorate.transaction to
+            dev.quorate.admin,
+            dev.quorate.kv,
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.wire to
             dev.quorate.admin,
             dev.quorate.node,

@@ -24,4 +24,7 @@ module dev.quorate.node {
             dev.quorate.admin;
     exports dev.quorate.node.recovery to
             quorate.app;
+    exports dev.quorate.node.transaction to
+            dev.quorate.kv,
+            dev.quorate.sim;
 }

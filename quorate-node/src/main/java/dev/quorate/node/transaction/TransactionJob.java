@@ -1,0 +1,57 @@
+package dev.quorate.node.transaction;
+
+import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction to run.
+///
+/// @param firstSlot one of `slots`; its group decides
+/// @param slots locked before the body runs
+/// @param firstReads queries of these slots whose replies come with the locks
+/// @param workspace creates the copy for a run. Jobs share a run only if they have the same
+///   instance of this function, which must last as long as the node
+/// @param body may run several times, on a thread that may block
+/// @param deadline for all runs together; one attempt has a minute at most
+public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
+        Mode mode,
+        int firstSlot,
+        SlotSet slots,
+        List<SlotBytes> firstReads,
+        Function<SlotAccess, W> workspace,
+        Function<W, R> body,
+        Duration deadline) {
+
+    /// How a job gets its slots.
+    public enum Mode {
+        /// Write locks, shared with other jobs that wait for the same slots.
+        SHARED,
+        /// Write locks of its own.
+        ALONE,
+        /// Writes nothing: first without log entries, and with read locks if its slots change
+        /// meanwhile.
+        READ,
+        /// Read locks of its own, for which writers wait 250 ms; twice as long with each retry.
+        SNAPSHOT,
+        /// Like [#SNAPSHOT], with 3 seconds.
+        LONG_SNAPSHOT
+    }
+
+    public TransactionJob {
+        if (!slots.contains(firstSlot)) {
+            throw new IllegalArgumentException("slot " + firstSlot + " is not among " + slots);
+        }
+    }
+
+    /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the
+    /// result.
+    public static SlotBytes keptResultQuery(RequestId id, int slot) {
+        return new SlotBytes(slot, SessionKey.of(id, KeySlot.vshardOfSlot(slot)).encode());
+    }
+}

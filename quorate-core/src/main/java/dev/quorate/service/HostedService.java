@@ -2,13 +2,21 @@ package dev.quorate.service;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine.Command;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One service in one group: its state and its latest changes.
@@ -17,6 +25,7 @@ final class HostedService {
     private static final long INDEX_MICROS = 30_000_000;
 
     private final TypedState<?, ?, ?, ?> state;
+    private final ParkedKeys parked = new ParkedKeys();
     private KeyHistory history = new KeyHistory(0, ChangeHistory.BYTES_MAX);
 
     /// The newest version that a log entry has named for this state. Until one has, nodes of older
@@ -76,8 +85,16 @@ final class HostedService {
         return state.state().wakeAtMicros();
     }
 
-    /// Wakes the state, and returns the keys that have changed; null if any may have
-    @Nullable List<String> wake(long index, long stampMicros) {
+    /// Wakes the keys that are not locked, and returns those that have changed; null if any may
+    /// have.
+    @Nullable List<String> wake(long index, long stampMicros, SlotSet locked) {
+        // no transaction uses the keys of a state that is not movable
+        if (!locked.isEmpty() && state.isMovable()) {
+            park(locked, stampMicros);
+            if (wakeAtMicros() > stampMicros) {
+                return List.of();
+            }
+        }
         Collection<String> due = state.state().keysDue(stampMicros);
         List<String> keys = due == null ? null : List.copyOf(due);
         state.state().wake(stampMicros);
@@ -93,6 +110,123 @@ final class HostedService {
             touch(key);
         }
         return keys;
+    }
+
+    // ---- transactions ---------------------------------------------------------------------------
+
+    /// Takes the locked keys that a wake could change out of the state.
+    private void park(SlotSet locked, long stampMicros) {
+        Collection<String> due = state.state().keysDue(stampMicros);
+        List<String> candidates =
+                due == null
+                        ? locked.vshards().stream()
+                                .flatMap(vshard -> keyIndex().keys(vshard).stream())
+                                .toList()
+                        : List.copyOf(due);
+        for (String key : candidates) {
+            if (locked.contains(ServiceShards.slotOf(key))) {
+                park(key);
+            }
+        }
+    }
+
+    private void park(String key) {
+        Bytes saved;
+        try {
+            saved = state.saveVerified(key);
+        } catch (UnloadableState _) {
+            return; // no transaction can have a copy of it either
+        }
+        if (saved != null) {
+            replace(key, null);
+            parked.put(key, saved);
+            version = Math.max(version, 1);
+        }
+    }
+
+    /// Returns the parked keys of these slots to the state.
+    void unlock(SlotSet slots) {
+        if (!parked.isEmpty()) {
+            parked.in(slots).forEach(this::replace);
+        }
+    }
+
+    /// The keys that [#state] lacks, with their saved states.
+    SortedMap<String, Bytes> parked() {
+        return parked.in(SlotSet.ALL);
+    }
+
+    boolean isParked(String key) {
+        return parked.get(key) != null;
+    }
+
+    /// The state that answers the queries of a key.
+    TypedState<?, ?, ?, ?> holderOf(String key) {
+        Bytes saved = parked.get(key);
+        if (saved == null) {
+            return state;
+        }
+        TypedState<?, ?, ?, ?> holder = state.empty();
+        holder.replace(key, saved);
+        return holder;
+    }
+
+    /// The keys of these slots; looks at all keys.
+    List<String> keysIn(SlotSet mask) {
+        return Stream.concat(
+                        state.keys().stream()
+                                .filter(key -> mask.contains(ServiceShards.slotOf(key))),
+                        parked.in(mask).keySet().stream())
+                .toList();
+    }
+
+    /// A state with exactly the keys of these slots, for queries; a copy only if necessary.
+    TypedState<?, ?, ?, ?> masked(SlotSet mask) {
+        if (!state.isMovable()) {
+            return state;
+        }
+        List<String> foreign = keysIn(SlotSet.ALL.minus(mask));
+        if (foreign.isEmpty() && parked.isEmpty()) {
+            return state;
+        }
+        TypedState<?, ?, ?, ?> copy = state.empty();
+        copy.load(state.save());
+        foreign.forEach(copy::remove);
+        parked.in(mask).forEach(copy::replace);
+        return copy;
+    }
+
+    KeyFetch.Fetched fetch(String key, long index) {
+        Bytes saved = state.contains(key) ? state.save(key) : parked.get(key);
+        return new KeyFetch.Fetched(version, index, saved);
+    }
+
+    /// Stores the keys of a transaction, and reports its commands in the order of their execution.
+    ///
+    /// @throws UnknownCommand if this version of the program cannot load them
+    void store(List<KeyUpdate> updates, long index) {
+        List<Change> changes = new ArrayList<>();
+        for (KeyUpdate update : updates) {
+            raiseVersion(update.version(), "a key of a transaction");
+            try {
+                replace(update.key(), update.saved());
+            } catch (IllegalArgumentException | IllegalStateException failure) {
+                throw new UnknownCommand(
+                        "a key of service %s in entry %d cannot be loaded: %s"
+                                .formatted(state.name(), index, failure.getMessage()));
+            }
+            Bytes key = Bytes.utf8(update.key());
+            for (KeyUpdate.Executed one : update.commands()) {
+                changes.add(
+                        new Change(
+                                index,
+                                one.stampMicros(),
+                                key,
+                                ServiceChange.encode(one.command(), one.answer())));
+            }
+        }
+        changes.sort(Comparator.comparingLong(Change::stampMicros));
+        changes.forEach(history.recent()::add);
     }
 
     // ---- watches --------------------------------------------------------------------------------
@@ -129,6 +263,7 @@ final class HostedService {
         } else {
             ChangeReport.write(changes, out);
             history.writeRest(out.i32(version));
+            parked.write(out);
         }
         return out.finish();
     }
@@ -141,6 +276,7 @@ final class HostedService {
         if (in.hasMore()) {
             raiseVersion(in.i32(), "the saved state");
             history = KeyHistory.readRest(in, begins, ChangeHistory.BYTES_MAX);
+            parked.read(in);
         } else {
             history = new KeyHistory(begins, ChangeHistory.BYTES_MAX);
         }
@@ -165,6 +301,13 @@ final class HostedService {
         return keyIndex;
     }
 
+    /// The keys of a vShard, including parked ones.
+    SortedSet<String> keysOf(VShardId vshard) {
+        SortedSet<String> keys = keyIndex().keys(vshard);
+        keys.addAll(parked.in(SlotSet.ofVShards(List.of(vshard))).keySet());
+        return keys;
+    }
+
     private void touch(String key) {
         if (keyIndex != null) {
             keyIndex.touch(key);
@@ -185,12 +328,10 @@ final class HostedService {
         }
     }
 
-    /// Replaces the state of a key by that of another group; null for none.
+    /// Replaces the state of a key by that of another group or a transaction; null for none.
     void replace(String key, @Nullable Bytes saved) {
-        state.remove(key);
-        if (saved != null) {
-            state.add(saved);
-        }
+        parked.remove(key);
+        state.replace(key, saved);
         touch(key);
     }
 
@@ -204,6 +345,7 @@ final class HostedService {
         if (!state.isMovable()) {
             return; // only a restore asks, into an empty state
         }
+        unlock(SlotSet.ofVShards(List.of(vshard)));
         keyIndex().keys(vshard).forEach(state::remove);
         keyIndex().clear(vshard);
         history.removed(vshard, entry.index());

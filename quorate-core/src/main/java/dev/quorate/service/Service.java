@@ -18,14 +18,16 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
     private final Codec<C> commands;
     private final Codec<Q> queries;
     private final Codec<A> answers;
-    private final Supplier<HostedService> create;
+    private final Supplier<TypedState<?, ?, ?, ?>> create;
+    // found on first use: a state may refer to the constant that holds its service
+    private volatile @Nullable Boolean isTransactional;
 
     private Service(
             String name,
             Codec<C> commands,
             Codec<Q> queries,
             Codec<A> answers,
-            Supplier<HostedService> create) {
+            Supplier<TypedState<?, ?, ?, ?>> create) {
         this.name = name;
         this.commands = commands;
         this.queries = queries;
@@ -64,7 +66,7 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
                 codecs.command(),
                 codecs.query(),
                 codecs.answer(),
-                () -> new HostedService(new TypedState<>(name, state.get(), codecs)));
+                () -> new TypedState<>(name, state.get(), codecs, state));
     }
 
     /// The name.
@@ -92,8 +94,22 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
         return answers;
     }
 
+    /// Whether its state is a [TransactionalState].
+    public boolean isTransactional() {
+        Boolean known = isTransactional;
+        if (known == null) {
+            known = newState().state() instanceof TransactionalState;
+            isTransactional = known;
+        }
+        return known;
+    }
+
     /// The empty state of a group.
     HostedService create() {
+        return new HostedService(newState());
+    }
+
+    TypedState<?, ?, ?, ?> newState() {
         return create.get();
     }
 

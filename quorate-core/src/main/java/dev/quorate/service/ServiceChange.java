@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// and are not reported.
 ///
 /// @param index the entry in the log of the group that owned the key at that time
-/// @param stampMicros its log time
+/// @param stampMicros its log time. The commands of a transaction share an index, and each has the
+///   [ServiceCommand#stampMicros] with which it was applied
 /// @param answer what its client was answered
 public record ServiceChange<C, A extends @Nullable Object>(
         String key, C command, A answer, long index, long stampMicros)

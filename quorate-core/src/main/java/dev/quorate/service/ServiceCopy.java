@@ -52,7 +52,7 @@ final class ServiceCopy {
     ServiceCopy(HostedService service, VShardId vshard) {
         this.service = service;
         this.vshard = vshard;
-        waiting = new LinkedHashSet<>(service.keyIndex().keys(vshard));
+        waiting = new LinkedHashSet<>(service.keysOf(vshard));
         initialKeys = waiting.size();
     }
 
@@ -88,7 +88,7 @@ final class ServiceCopy {
             isAnyChanged = false;
             waiting.addAll(sent.keySet());
             doubtful.addAll(sent.keySet());
-            waiting.addAll(service.keyIndex().keys(vshard));
+            waiting.addAll(service.keysOf(vshard));
             writeWaiting(out, bytesMax);
         }
         return waiting.isEmpty();
@@ -115,7 +115,7 @@ final class ServiceCopy {
             if (existing == null && (mayBeGone || index.isLive())) {
                 existing = index.existing(vshard);
             }
-            if (existing == null || existing.contains(key)) {
+            if (existing == null || existing.contains(key) || service.isParked(key)) {
                 writeIfChanged(key, out);
             } else {
                 sent.remove(key);
@@ -126,7 +126,7 @@ final class ServiceCopy {
     }
 
     private void writeIfChanged(String key, BytesWriter out) {
-        Bytes saved = service.state().export(key, isLegacy);
+        Bytes saved = service.holderOf(key).export(key, isLegacy);
         long hash = Hash64.of(saved);
         Long before = sent.put(key, hash);
         if (before == null || before != hash) {

@@ -1,14 +1,18 @@
 package dev.quorate.service;
 
-import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.LockedSlots;
+import dev.quorate.api.MaskedReader;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,9 +25,12 @@ import java.util.function.BiConsumer;
 
 /// The state machine of a group that hosts services. It keeps everything in memory; the node saves
 /// it ([dev.quorate.lane.StateStore]).
-final class ServiceMachine implements ShardedStateMachine {
+final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     private static final int FORMAT = 1;
     private static final int PIECE_BYTES = 1 << 16;
+
+    /// The first byte of [#transacting], which is not in logs.
+    private static final byte STEP = (byte) 0xFC;
 
     /// Shortest log time between two warnings about failed commands.
     private static final long WARNING_MICROS = 1_000_000;
@@ -37,6 +44,7 @@ final class ServiceMachine implements ShardedStateMachine {
     private final Map<Bytes, Bytes> remembered = new LinkedHashMap<>();
     private final ServiceShards shards = new ServiceShards(services);
     private BiConsumer<String, Throwable> warnings = (_, _) -> {};
+    private LockedSlots locks = new LockedSlots(List.of());
     private long silentUntilMicros;
     private long failures;
 
@@ -50,6 +58,7 @@ final class ServiceMachine implements ShardedStateMachine {
         hosted.forEach(service -> services.put(service.name(), service.create()));
         others.clear();
         remembered.clear();
+        locks = new LockedSlots(List.of());
     }
 
     @Override
@@ -70,7 +79,11 @@ final class ServiceMachine implements ShardedStateMachine {
             command.forget().forEach(remembered::remove);
             Bytes result = Bytes.EMPTY;
             if (command.command().isEmpty()) {
-                wake(command);
+                if (!isInSnapshot()) {
+                    wake(command);
+                }
+            } else if (command.command().at(0) == STEP) {
+                step(command);
             } else if (ServiceShards.isCommand(command.command())) {
                 shards.execute(command, remembered);
             } else {
@@ -90,6 +103,9 @@ final class ServiceMachine implements ShardedStateMachine {
     }
 
     private Bytes apply(Command command) {
+        if (KeyUpdate.isOne(command.command())) {
+            return new ServiceAnswer.Refused("only a transaction can store a key").encode();
+        }
         ServiceRequest request;
         try {
             request = ServiceRequest.decode(command.command());
@@ -100,19 +116,24 @@ final class ServiceMachine implements ShardedStateMachine {
         }
         // so that the result does not depend on when the tick comes
         wake(command);
-        HostedService service = services.get(request.service());
+        Bytes answer =
+                target(request.service(), command)
+                        .apply(
+                                request,
+                                command,
+                                failure -> logFailure(request.service(), command, failure));
+        shards.changed(request.service(), request.key());
+        return answer;
+    }
+
+    private HostedService target(String name, Command entry) {
+        HostedService service = services.get(name);
         if (service == null) {
             throw new UnknownCommand(
                     "entry %d is for service %s, which this node does not host"
-                            .formatted(command.index(), request.service()));
+                            .formatted(entry.index(), name));
         }
-        Bytes answer =
-                service.apply(
-                        request,
-                        command,
-                        failure -> logFailure(request.service(), command, failure));
-        shards.changed(request.service(), request.key());
-        return answer;
+        return service;
     }
 
     @Override
@@ -136,7 +157,7 @@ final class ServiceMachine implements ShardedStateMachine {
     private void wake(Command entry) {
         services.forEach((name, service) -> {
             if (service.wakeAtMicros() <= entry.stampMicros()) {
-                List<String> keys = service.wake(entry.index(), entry.stampMicros());
+                List<String> keys = service.wake(entry.index(), entry.stampMicros(), locks.slots());
                 if (keys == null) {
                     shards.changed(name);
                 } else {
@@ -148,6 +169,9 @@ final class ServiceMachine implements ShardedStateMachine {
 
     @Override
     public long tickAtMicros() {
+        if (isInSnapshot()) {
+            return Long.MAX_VALUE;
+        }
         long next = Long.MAX_VALUE;
         for (HostedService service : services.values()) {
             next = Math.min(next, service.wakeAtMicros());
@@ -157,6 +181,9 @@ final class ServiceMachine implements ShardedStateMachine {
 
     @Override
     public Bytes query(Bytes query, QueryContext context) {
+        if (KeyFetch.isOne(query)) {
+            return fetch(KeyFetch.decode(query), context.appliedIndex()).encode();
+        }
         if (WatchQuery.isOne(query)) {
             WatchQuery asked = WatchQuery.decode(query);
             return hosted(asked.service()).events(asked, context.appliedIndex()).encode();
@@ -167,7 +194,7 @@ final class ServiceMachine implements ShardedStateMachine {
         }
         ServiceRequest asked = ServiceRequest.decode(query);
         return hosted(asked.service())
-                .state()
+                .holderOf(asked.key())
                 .query(asked, ServiceRequest.versionOf(query))
                 .encode();
     }
@@ -200,6 +227,78 @@ final class ServiceMachine implements ShardedStateMachine {
                 : 0;
     }
 
+    // ---- transactions ---------------------------------------------------------------------------
+
+    @Override
+    public SlotSet slotsOf(Bytes command) {
+        return ServiceShards.slotsOf(command);
+    }
+
+    /// Watches do not wait for locks: they get a transaction's commands when these are stored.
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        return WatchQuery.isOne(query) || ChangesQuery.isOne(query)
+                ? SlotSet.NONE
+                : ServiceShards.slotsOf(query);
+    }
+
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        return step.writeTo(new BytesWriter().u8(STEP)).finish();
+    }
+
+    private void step(Command entry) {
+        BytesReader in = new BytesReader(entry.command());
+        in.u8();
+        TransactionStep step = TransactionStep.read(in);
+        if (!step.locked().isEmpty()) {
+            wake(entry); // keys expire by the time of their lock
+        }
+        step.keep().forEach(row -> remembered.put(row.name(), row.result()));
+        Map<String, List<KeyUpdate>> updates = new TreeMap<>();
+        for (Bytes write : step.writes()) {
+            if (KeyUpdate.isOne(write)) {
+                KeyUpdate update = KeyUpdate.decode(write);
+                updates.computeIfAbsent(update.service(), _ -> new ArrayList<>()).add(update);
+            }
+        }
+        updates.forEach((name, keys) -> {
+            target(name, entry).store(keys, entry.index());
+            keys.forEach(update -> shards.changed(name, update.key()));
+        });
+        locks.apply(step, entry.stampMicros());
+        services.values().forEach(service -> service.unlock(step.unlocked()));
+        for (Bytes write : step.writes()) {
+            if (!KeyUpdate.isOne(write)) {
+                var _ = apply(new Command(entry.index(), entry.stampMicros(), write));
+            }
+        }
+    }
+
+    /// Whether the locks are those of a snapshot or backup, which has all vShards of the group.
+    /// Ticks then wait, so that no key needs to be parked.
+    private boolean isInSnapshot() {
+        return !locks.slots().isEmpty() && locks.slots().isWholeVShards();
+    }
+
+    /// Keys are fetched in advance, so a failure must concern only the bodies that use the key.
+    private ServiceAnswer fetch(KeyFetch asked, long index) {
+        try {
+            return new ServiceAnswer.Value(
+                    hosted(asked.service()).fetch(asked.key(), index).encode());
+        } catch (RuntimeException failure) {
+            return new ServiceAnswer.Refused(
+                    "the leader of its group cannot copy a key of service %s: %s"
+                            .formatted(asked.service(), failure.getMessage()));
+        }
+    }
+
+    @Override
+    public Bytes read(Bytes query, SlotSet mask) {
+        SnapshotQuery asked = SnapshotQuery.decode(query);
+        return asked.answer(hosted(ServiceRequest.serviceOf(asked.request())), mask).encode();
+    }
+
     // ---- moves of vShards -----------------------------------------------------------------------
 
     /// States of services that this program does not host cannot be divided by key.
@@ -210,13 +309,8 @@ final class ServiceMachine implements ShardedStateMachine {
     }
 
     @Override
-    public List<VShardId> vshardsOf(Bytes command) {
-        return ServiceShards.of(command);
-    }
-
-    @Override
     public List<VShardId> vshardsOfQuery(Bytes query) {
-        return ServiceShards.of(query);
+        return ServiceShards.slotsOf(query).vshards();
     }
 
     @Override
@@ -363,6 +457,7 @@ final class ServiceMachine implements ShardedStateMachine {
             remembered.put(all.bytes(), all.bytes());
         }
         all.end();
+        locks = new LockedSlots(remembered());
     }
 
     private static Bytes readAll(SnapshotReader in) {

@@ -62,11 +62,24 @@ public record ServiceRequest(String service, String key, Bytes payload) {
         return in.text();
     }
 
+    /// The key in an encoded request or [KeyUpdate].
+    ///
+    /// @throws MalformedBytes if there is none
+    static String keyOf(Bytes encoded) {
+        if (!KeyUpdate.isOne(encoded)) {
+            return decode(encoded).key();
+        }
+        BytesReader in = new BytesReader(encoded);
+        readVersion(in);
+        in.bytes();
+        return in.text();
+    }
+
     private static int readVersion(BytesReader in) {
         int format = in.u8();
         return switch (format) {
             case FORMAT -> UNVERSIONED;
-            case VERSIONED_FORMAT -> in.i32();
+            case VERSIONED_FORMAT, KeyUpdate.FORMAT -> in.i32();
             default -> throw new MalformedBytes("a request of a service in format " + format);
         };
     }

@@ -26,13 +26,18 @@ final class ServiceScan implements StateScan {
             Codec<?> codec = state.codecs().state();
             if (state.isMovable() && state.keys().size() <= KEYS_MAX) {
                 for (String key : List.copyOf(state.keys())) {
-                    Bytes name = new BytesWriter().text(state.name()).text(key).finish();
-                    states.add(new Encoded(ServiceShards.of(key), name, codec, state.save(key)));
+                    add(state, key, state.save(key));
                 }
             } else {
                 states.add(new Encoded(null, Bytes.utf8(state.name()), codec, state.save()));
             }
+            service.parked().forEach((key, saved) -> add(state, key, saved));
         }
+    }
+
+    private void add(TypedState<?, ?, ?, ?> state, String key, Bytes saved) {
+        Bytes name = new BytesWriter().text(state.name()).text(key).finish();
+        states.add(new Encoded(ServiceShards.of(key), name, state.codecs().state(), saved));
     }
 
     @Override

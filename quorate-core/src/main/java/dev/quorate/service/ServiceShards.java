@@ -11,6 +11,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
@@ -37,26 +38,33 @@ final class ServiceShards {
     }
 
     static VShardId of(String key) {
-        return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+        return KeySlot.vshardOfSlot(slotOf(key));
     }
 
-    /// The vShard of a command or query; none if it is about no single key.
-    static List<VShardId> of(Bytes request) {
+    static int slotOf(String key) {
+        return KeySlot.of(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The slot of a command or query; none if it is about no single key.
+    static SlotSet slotsOf(Bytes request) {
         try {
             String key = keyOf(request);
-            return key == null ? List.of() : List.of(of(key));
+            return key == null ? SlotSet.NONE : SlotSet.of(slotOf(key));
         } catch (MalformedBytes _) {
-            return List.of();
+            return SlotSet.NONE;
         }
     }
 
     private static @Nullable String keyOf(Bytes request) {
+        if (KeyFetch.isOne(request)) {
+            return KeyFetch.decode(request).key();
+        }
         if (WatchQuery.isOne(request)) {
             return WatchQuery.decode(request).key();
         }
         return ChangesQuery.isOne(request)
                 ? ChangesQuery.decode(request).key()
-                : ServiceRequest.decode(request).key();
+                : ServiceRequest.keyOf(request);
     }
 
     /// Must be called after each command.

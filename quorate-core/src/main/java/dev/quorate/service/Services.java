@@ -35,6 +35,14 @@ public final class Services implements StateMachineFactory {
         return new Services(List.of(services));
     }
 
+    /// The names of those that have a [TransactionalState].
+    public List<String> transactional() {
+        return services.values().stream()
+                .filter(Service::isTransactional)
+                .map(Service::name)
+                .toList();
+    }
+
     @Override
     public StateMachine open(GroupId group) {
         return new ServiceMachine(services.values());

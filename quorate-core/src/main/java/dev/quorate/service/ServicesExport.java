@@ -17,7 +17,8 @@ import java.util.TreeMap;
 /// The services of a group at one moment, for a backup. Opening it costs as much as a save. The
 /// states are divided by key only later, in new instances, which also proves that they load.
 final class ServicesExport implements StateExport {
-    private record Saved(Service<?, ?, ?> service, int version, Bytes state) {}
+    private record Saved(
+            Service<?, ?, ?> service, int version, Bytes state, SortedMap<String, Bytes> parked) {}
 
     private final ArrayDeque<Saved> unloaded = new ArrayDeque<>();
     private final SortedMap<String, HostedService> movable = new TreeMap<>();
@@ -30,11 +31,13 @@ final class ServicesExport implements StateExport {
             HostedService live = Objects.requireNonNull(states.get(service.name()));
             Bytes state = live.state().save();
             boolean isNew = state.equals(service.create().state().save());
+            SortedMap<String, Bytes> parked = live.parked();
+            keys += parked.size();
             if (!isNew) {
                 keys += live.state().isMovable() ? live.state().keys().size() : 1;
             }
             if (!isNew || live.state().isMovable()) {
-                unloaded.add(new Saved(service, live.version(), state));
+                unloaded.add(new Saved(service, live.version(), state, parked));
             }
         }
     }
@@ -67,6 +70,7 @@ final class ServicesExport implements StateExport {
             HostedService copy = saved.service().create();
             copy.raiseVersion(saved.version(), "the state");
             copy.loadWhole(saved.state());
+            saved.parked().forEach(copy::replace);
             if (copy.state().isMovable()) {
                 movable.put(saved.service().name(), copy);
             } else {

@@ -6,14 +6,25 @@ import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import java.util.Collection;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A [ServiceState] behind bytes.
 ///
 /// @param name of the service, for messages
+/// @param factory creates an empty state
 record TypedState<
         C, Q extends @Nullable Object, A extends @Nullable Object, S extends @Nullable Object>(
-        String name, ServiceState<C, Q, A, S> state, Service.Codecs<C, Q, A, S> codecs) {
+        String name,
+        ServiceState<C, Q, A, S> state,
+        Service.Codecs<C, Q, A, S> codecs,
+        Supplier<? extends ServiceState<C, Q, A, S>> factory) {
+
+    /// A new instance of the same service.
+    TypedState<C, Q, A, S> empty() {
+        return new TypedState<>(name, factory.get(), codecs, factory);
+    }
+
     /// Stops the replica at data of a newer version, which it would misread.
     ///
     /// @param what has that version, for the message
@@ -72,8 +83,7 @@ record TypedState<
     ServiceAnswer query(ServiceRequest request, int version) {
         requireVersion(version, "the query");
         try {
-            A answer = state.query(request.key(), codecs.query().decode(request.payload()));
-            return new ServiceAnswer.Value(codecs.answer().encode(answer));
+            return new ServiceAnswer.Value(answer(request.key(), request.payload()));
         } catch (CommandRefused refused) {
             return new ServiceAnswer.Refused(String.valueOf(refused.getMessage()));
         } catch (UnknownCommand | NotYet control) {
@@ -81,6 +91,23 @@ record TypedState<
         } catch (RuntimeException failure) {
             return ServiceAnswer.Refused.failure(name, failure);
         }
+    }
+
+    /// Like [#apply], but passes on all exceptions.
+    Bytes execute(String key, Bytes command, long index, long stampMicros) {
+        return codecs.answer()
+                .encode(
+                        state.apply(
+                                new ServiceCommand<>(
+                                        key,
+                                        codecs.command().decode(command),
+                                        index,
+                                        stampMicros)));
+    }
+
+    /// Like [#query], but passes on all exceptions.
+    Bytes answer(String key, Bytes query) {
+        return codecs.answer().encode(state.query(key, codecs.query().decode(query)));
     }
 
     Bytes save() {
@@ -109,6 +136,29 @@ record TypedState<
         return movable().keys();
     }
 
+    boolean contains(String key) {
+        return state instanceof TransactionalState<C, Q, A, S> own
+                ? own.contains(key)
+                : keys().contains(key);
+    }
+
+    int countOthers(String key) {
+        return keys().size() - (contains(key) ? 1 : 0);
+    }
+
+    /// The state of a key, after a trial load; null if it has none.
+    ///
+    /// @throws UnloadableState if that fails
+    @Nullable Bytes saveVerified(String key) {
+        try {
+            Bytes saved = contains(key) ? save(key) : null;
+            empty().replace(key, saved);
+            return saved;
+        } catch (RuntimeException | StackOverflowError failure) {
+            throw unloadable(key, failure);
+        }
+    }
+
     Bytes save(String key) {
         return codecs.state().encode(movable().save(key));
     }
@@ -125,15 +175,22 @@ record TypedState<
             var _ = codecs.state().decode(saved);
             return saved;
         } catch (RuntimeException | StackOverflowError failure) {
-            throw new UnloadableState(
-                    "a key of service %s in %s does not load"
-                            .formatted(name, ServiceShards.of(key)),
-                    failure);
+            throw unloadable(key, failure);
         }
     }
 
-    void add(Bytes saved) {
-        movable().add(codecs.state().decode(saved));
+    private UnloadableState unloadable(String key, Throwable failure) {
+        return new UnloadableState(
+                "a key of service %s in %s does not load".formatted(name, ServiceShards.of(key)),
+                failure);
+    }
+
+    /// @param saved null for no state
+    void replace(String key, @Nullable Bytes saved) {
+        remove(key);
+        if (saved != null) {
+            movable().add(codecs.state().decode(saved));
+        }
     }
 
     void remove(String key) {

@@ -1,9 +1,11 @@
 package dev.quorate.sim.world;
 
-import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.MaskedReader;
 import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
@@ -11,6 +13,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A state machine of an application, which keeps its state in memory. A flush stores a snapshot,
 /// from which the machine continues after a crash.
-public final class ApplicationMachine implements StoredMachine, ShardedStateMachine {
+public final class ApplicationMachine
+        implements StoredMachine, TransactionalStateMachine, MaskedReader {
     private final ServiceAudit audit;
     private final GroupId group;
-    private ShardedStateMachine live;
+    private TransactionalStateMachine live;
     private byte @Nullable [] saved;
     private long savedIndex;
     private long appliedIndex;
@@ -152,8 +156,23 @@ public final class ApplicationMachine implements StoredMachine, ShardedStateMach
     }
 
     @Override
-    public List<VShardId> vshardsOf(Bytes command) {
-        return live.vshardsOf(command);
+    public SlotSet slotsOf(Bytes command) {
+        return live.slotsOf(command);
+    }
+
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        return live.slotsOfQuery(query);
+    }
+
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        return live.transacting(step);
+    }
+
+    @Override
+    public Bytes read(Bytes query, SlotSet mask) {
+        return ((MaskedReader) live).read(query, mask);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.service.ChangeReport;
 import dev.quorate.service.ChangesQuery;
@@ -59,8 +60,8 @@ public final class ServiceAudit {
         this.comparesEveryEntry = comparesEveryEntry;
     }
 
-    ShardedStateMachine open(GroupId group) {
-        return (ShardedStateMachine) services.open(group);
+    TransactionalStateMachine open(GroupId group) {
+        return (TransactionalStateMachine) services.open(group);
     }
 
     /// The first violation; empty if there was none. It is not thrown, because a lane would catch

@@ -1,0 +1,16 @@
+package dev.quorate.api;
+
+/// A [StateMachine] that can be read as of one moment while it applies further commands. Optional.
+///
+/// A snapshot of the cluster opens a view of each group and releases its locks at once, if the
+/// views are [MaskedReader]s.
+///
+/// @param <V> the views
+public interface Viewable<V extends AutoCloseable> {
+    /// Opens a view of the applied state. Called on the machine's lane while writers wait, so it
+    /// must be cheap.
+    ///
+    /// The view is immutable and thread-safe. It stays valid when vShards are removed and after
+    /// [StateMachine#restore], and is closed before its machine.
+    V view();
+}

@@ -1,7 +1,8 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.state.KvStateMachine;
@@ -10,12 +11,13 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.List;
 
 /// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
 /// what it applies.
-final class StoreMachine implements StoredMachine, ShardedStateMachine {
+final class StoreMachine implements StoredMachine, TransactionalStateMachine {
     /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
     /// clean-up.
     record Sizes(long bufferBytes, int sweepMax) {}
@@ -162,6 +164,21 @@ final class StoreMachine implements StoredMachine, ShardedStateMachine {
     @Override
     public boolean needsTick(long stampMicros) {
         return store.needsTick(stampMicros);
+    }
+
+    @Override
+    public SlotSet slotsOf(Bytes command) {
+        return store.slotsOf(command);
+    }
+
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        return store.slotsOfQuery(query);
+    }
+
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        return store.transacting(step);
     }
 
     @Override

@@ -1,11 +1,16 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +26,11 @@ final class ExpiryIndex {
 
     private boolean inexact;
 
+    private LockedSlots locks = new LockedSlots(List.of());
+
+    /// By locked slot, the first expiry that a sweep has passed over.
+    private final Map<Integer, Long> postponedMicros = new TreeMap<>();
+
     ExpiryIndex(Engine engine, Rows rows) {
         this.engine = engine;
         this.rows = rows;
@@ -32,6 +42,8 @@ final class ExpiryIndex {
     void load(List<Remembered> results) {
         firstMicros = seekExpiry(0);
         received.begin(results, firstMicros);
+        locks = new LockedSlots(results);
+        postponedMicros.clear();
         inexact = false;
     }
 
@@ -74,12 +86,43 @@ final class ExpiryIndex {
                 rows.expiryFrom(firstMicros),
                 rows.expiryFrom(micros + 1),
                 (row, _) -> {
-                    if (!received.contains(Rows.keyOf(row))) {
+                    if (!received.contains(Rows.keyOf(row)) && !postpones(row)) {
                         due.add(row);
                     }
                     return due.size() <= max;
                 });
         return due;
+    }
+
+    /// Whether the key of a row is locked (rule R26). Sweeps then continue behind it, so it asks
+    /// for no further tick until its lock ends.
+    private boolean postpones(Bytes row) {
+        if (locks.slots().isEmpty()) {
+            return false;
+        }
+        int slot = KeySlot.of(Rows.keyOf(row).toByteArray());
+        boolean isLocked = locks.slots().contains(slot);
+        if (isLocked) {
+            postponedMicros.merge(slot, Rows.expiryOf(row), Math::min);
+        }
+        return isLocked;
+    }
+
+    LockedSlots locks() {
+        return locks;
+    }
+
+    /// Stops and resumes the expiry of slots.
+    void follow(TransactionStep step, long stampMicros) {
+        locks.apply(step, stampMicros);
+        for (var all = postponedMicros.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Integer, Long> postponed = all.next();
+            if (step.unlocked().contains(postponed.getKey())) {
+                firstMicros = Math.min(firstMicros, postponed.getValue());
+                inexact = true;
+                all.remove();
+            }
+        }
     }
 
     /// See [Keyspace#replaced].

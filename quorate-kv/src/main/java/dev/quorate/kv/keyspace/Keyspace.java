@@ -1,6 +1,8 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.command.PublishedMessage;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
@@ -142,7 +144,29 @@ public final class Keyspace {
     public @Nullable Cell live(Bytes key, long micros) {
         Cell cell = stored(key);
         work.row(cell == null || cell.isCollection() ? 0 : cell.value().length());
-        return cell != null && cell.liveAt(micros) ? cell : null;
+        return cell != null && isLive(key, cell, micros) ? cell : null;
+    }
+
+    private boolean isLive(Bytes key, Cell cell, long micros) {
+        return !cell.expires() || cell.liveAt(timeOf(key, micros));
+    }
+
+    /// The time by which a key expires: it stands still while its slot is locked (rule R26).
+    public long timeOf(Bytes key, long micros) {
+        return locks().slots().isEmpty()
+                ? micros
+                : Math.min(micros, locks().sinceMicros(KeySlot.of(key.toByteArray())));
+    }
+
+    /// The slots that transactions hold.
+    public LockedSlots locks() {
+        return expiries.locks();
+    }
+
+    /// Keeps the rows and follows the locks of the present entry, after its writes.
+    public void transacted(TransactionStep step) {
+        step.keep().forEach(row -> remember(row.name(), row.result()));
+        expiries.follow(step, entryMicros);
     }
 
     public void put(Bytes key, Cell cell) {

@@ -1,9 +1,10 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.api.GoneBack;
-import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.command.DataCall;
@@ -32,8 +33,11 @@ import dev.quorate.kv.transfer.SnapshotRows;
 import dev.quorate.kv.transfer.StateFile;
 import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +48,12 @@ import org.jspecify.annotations.Nullable;
 /// Time comes from the log (rule R14): a key expires when an entry stamped at or after its expiry
 /// time is applied. Expired keys are removed before the entry takes effect, so the result does not
 /// depend on how entries are split into batches.
-public final class KvStateMachine implements ShardedStateMachine {
+public final class KvStateMachine implements TransactionalStateMachine {
     /// Most expired keys that one entry removes; later entries remove the rest.
     public static final int SWEEP_MAX = 1_000;
+
+    /// First byte of the command that executes a [TransactionStep]; it is in no log.
+    private static final byte TRANSACTING = -2;
 
     private final EngineReference engineReference;
     private final Engine engine;
@@ -171,6 +178,7 @@ public final class KvStateMachine implements ShardedStateMachine {
                             + status.stampMicros());
         }
         changes.next(command.index(), command.stampMicros());
+        TransactionStep step = stepOf(command.command());
         ChangeRecording recording = export.recording();
         if (recording != null) {
             recording.next(command);
@@ -181,7 +189,9 @@ public final class KvStateMachine implements ShardedStateMachine {
         command.forget().forEach(keys::forget);
         keys.work().begin(Work.STEPS_MAX);
         Bytes result = Bytes.EMPTY;
-        if (ShardRows.isCommand(command.command())) {
+        if (step != null) {
+            transact(step, command);
+        } else if (ShardRows.isCommand(command.command())) {
             result = ShardRows.execute(command.command(), keys, changes, sweepMax);
         } else if (!command.command().isEmpty()) {
             result = ReplyCodec.encode(execute(command));
@@ -193,6 +203,23 @@ public final class KvStateMachine implements ShardedStateMachine {
         keys.replaced(command.forget(), name);
         keys.applied(command.index(), command.stampMicros());
         return result;
+    }
+
+    private static @Nullable TransactionStep stepOf(Bytes command) {
+        if (command.isEmpty() || command.at(0) != TRANSACTING) {
+            return null;
+        }
+        BytesReader in = new BytesReader(command);
+        in.u8();
+        return TransactionStep.read(in);
+    }
+
+    private void transact(TransactionStep step, Command entry) {
+        for (Bytes write : step.writes()) {
+            keys.work().begin(Work.STEPS_MAX);
+            execute(new Command(entry.index(), entry.stampMicros(), write));
+        }
+        keys.transacted(step);
     }
 
     private Reply execute(Command command) {
@@ -277,6 +304,31 @@ public final class KvStateMachine implements ShardedStateMachine {
         } catch (MalformedBytes _) {
             return List.of();
         }
+    }
+
+    @Override
+    public SlotSet slotsOf(Bytes command) {
+        try {
+            return StepKeys.slotsOf(WriteCodec.decode(command));
+        } catch (MalformedBytes _) {
+            return SlotSet.NONE;
+        }
+    }
+
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        try {
+            return ExportRequest.isOne(query)
+                    ? SlotSet.NONE
+                    : StepKeys.slotsOf(QueryCodec.decode(query));
+        } catch (MalformedBytes _) {
+            return SlotSet.NONE;
+        }
+    }
+
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        return step.writeTo(new BytesWriter().u8(TRANSACTING)).finish();
     }
 
     @Override

@@ -218,7 +218,7 @@ public final class KeyPages {
 
         @Override
         public boolean key(Bytes key, Bytes row) {
-            boolean live = Cell.isLive(row, logMicros);
+            boolean live = Cell.isLive(row, keys.timeOf(key, logMicros));
             rows += live || !liveOnly ? 1 : 0;
             bytes += key.length() + row.length();
             last = key;

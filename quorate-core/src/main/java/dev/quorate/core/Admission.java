@@ -3,8 +3,16 @@ package dev.quorate.core;
 import dev.quorate.core.NodeInput.Room;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.session.ResultBudget;
+import dev.quorate.session.SessionCommand;
+import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.SlotQuery;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +71,45 @@ final class Admission {
         return room == Room.ENOUGH || group.equals(GroupId.METADATA)
                 ? null
                 : "the journal of this node is short of room; try again later";
+    }
+
+    /// Why there is no room for a write or its result; null if there is. A `Lock` reserves the room
+    /// for the rest of its transaction (rule R34).
+    @Nullable String shortage(Request write, int rememberedMax, long nowMicros) {
+        TransactionEntry step = write.transaction();
+        if (write.leadsToRelease() && !(step instanceof TransactionEntry.Stage)) {
+            return null;
+        }
+        if (step instanceof TransactionEntry.Lock lock && !lock.attempt().writes()) {
+            return shortage(write.group());
+        }
+        String shortage = shortage(write.group());
+        for (SessionKey key : resultsOf(write)) {
+            shortage =
+                    shortage == null
+                            ? results.refusal(write.group(), key, rememberedMax, nowMicros)
+                            : shortage;
+        }
+        return shortage;
+    }
+
+    /// The results that the group will keep because of a write.
+    private static List<SessionKey> resultsOf(Request write) {
+        if (!(write.transaction() instanceof TransactionEntry.Lock lock)) {
+            boolean isKept =
+                    write.kind() == Request.Kind.SESSION_WRITE
+                            && SessionCommand.isOne(write.payload());
+            return isKept ? List.of(SessionCommand.keyOf(write.payload())) : List.of();
+        }
+        List<SessionKey> keys = new ArrayList<>();
+        VShardId home = lock.attempt().home();
+        if (lock.slots().vshards().contains(home)) {
+            keys.add(SessionKey.ofDecision(lock.attempt()));
+        }
+        if (lock.queries().stream().anyMatch(SlotQuery::isOne)) {
+            keys.add(SessionKey.of(new RequestId(0, 0), home));
+        }
+        return keys;
     }
 
     /// Whether a message is accepted. Appends for which there is no room are dropped as if lost in

@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckTable;
 import dev.quorate.raft.Entry;
@@ -73,7 +75,18 @@ interface Applier {
                             request.stampMicros(),
                             asOfMicros,
                             request.deadlineNanos(),
-                            metadata.view().routing()));
+                            metadata.view().routing(),
+                            switch (request.level()) {
+                                case ReadLevel.Local _ -> 0;
+                                case ReadLevel.Bounded(long maxMicros) ->
+                                        request.served() == Outcome.Served.BOUNDED
+                                                ? Math.max(0, turn.latestMicros() - maxMicros)
+                                                : asOfMicros;
+                                case ReadLevel.Snapshot _,
+                                        ReadLevel.Linearizable _,
+                                        ReadLevel.Lease _ ->
+                                        asOfMicros;
+                            }));
         }
 
         @Override

@@ -23,6 +23,7 @@ import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One replica on this node and the requests that wait for it. [Raft] decides what is in the log;
@@ -42,6 +43,7 @@ final class GroupReplica {
     private final LaneWork lane;
     private final Effects effects = this::execute;
 
+    private @Nullable GroupLocks locks;
     private @Nullable Request proposing;
     private long tickAtMicros = Long.MAX_VALUE;
     private boolean tickProposed;
@@ -105,6 +107,15 @@ final class GroupReplica {
 
     GroupReads reads() {
         return reads;
+    }
+
+    /// Null until the state machine is open, and if it supports no transactions.
+    @Nullable GroupLocks locks() {
+        return locks;
+    }
+
+    void locks(GroupLocks reported) {
+        locks = reported;
     }
 
     /// Why the whole replica has halted, or null.
@@ -264,13 +275,20 @@ final class GroupReplica {
             step(new RaftInput.Applied(index));
             reads.release();
         }
+        if (locks != null) {
+            locks.applied(index);
+        }
     }
 
     private void settle(List<Entry> batch, long index, Results results) {
         for (Entry entry : batch) {
             if (entry.index() <= index) {
                 reads.applied(entry.term(), entry.stampMicros());
-                writes.applied(entry.position(), new WriteCompletion(requests, results.of(entry)));
+                Outcome outcome = results.of(entry);
+                writes.applied(
+                        entry.position(),
+                        new WriteCompletion(
+                                requests, outcome, results.locked(), entry.stampMicros()));
             }
         }
     }
@@ -412,6 +430,7 @@ final class GroupReplica {
                 changes.forget(request);
             }
             case READING -> reads.forget(request);
+            case GATED -> Objects.requireNonNull(locks).forget(request);
             case PARKED, FORWARDED, SETTLED -> {}
         }
     }

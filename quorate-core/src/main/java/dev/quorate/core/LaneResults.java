@@ -8,13 +8,16 @@ import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The results of a batch that a state machine has applied on its lane, entry by entry.
 final class LaneResults implements Results {
     private final GroupId group;
     private final Iterator<EntryResult> results;
+    private @Nullable SlotSet locked;
 
     /// @param results of the commands among the entries, in order
     LaneResults(GroupId group, List<EntryResult> results) {
@@ -24,6 +27,7 @@ final class LaneResults implements Results {
 
     @Override
     public Outcome of(Entry entry) {
+        locked = null;
         boolean hasResult =
                 entry.kind() == Entry.Kind.COMMAND || entry.kind() == Entry.Kind.SESSION_COMMAND;
         if (!hasResult) {
@@ -35,9 +39,22 @@ final class LaneResults implements Results {
             case EntryResult.Moved(String sentence) ->
                     new Outcome.Rejected(
                             Code.CHANGE_UNDER_WAY, Retry.LATER, /* leader= */ null, sentence);
+            case EntryResult.Locked(SlotSet slots) -> {
+                locked = slots;
+                yield new Outcome.Rejected(
+                        Code.CHANGE_UNDER_WAY,
+                        Retry.LATER,
+                        /* leader= */ null,
+                        "its slots are locked");
+            }
             case EntryResult.Refused(Code code, String sentence) ->
                     new Outcome.Rejected(code, Retry.NEVER, /* leader= */ null, sentence);
         };
+    }
+
+    @Override
+    public @Nullable SlotSet locked() {
+        return locked;
     }
 
     private Outcome written(Entry entry, Served served, Bytes result) {

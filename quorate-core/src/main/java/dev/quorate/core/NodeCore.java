@@ -14,6 +14,8 @@ import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.transaction.TransactionLimits;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
@@ -57,6 +59,7 @@ public final class NodeCore {
     private final ShardMover mover;
     private final ReplicaChecker checker;
     private final OperatorRequests operators;
+    private final NodeTransactions transactions;
     private final Clocks clocks;
     private final LogMemory memory;
     private @Nullable String failed;
@@ -103,6 +106,12 @@ public final class NodeCore {
         mover = new ShardMover(config, turn, metadata, requests, ownAnswers, registry::find);
         checker = new ReplicaChecker(self, turn, metadata, requests, ownAnswers, registry);
         operators = new OperatorRequests(config, turn, requests, registry);
+        transactions =
+                new NodeTransactions(
+                        config,
+                        random,
+                        new NodeTransactions.Parts(
+                                turn, metadata, new Directory(), requests, ownAnswers, check));
         memory = new LogMemory(config, now, turn);
         clocks = new Clocks(config.self(), config.timing().heartbeat().toNanos(), now, turn);
         registry.restore(replicas);
@@ -127,6 +136,16 @@ public final class NodeCore {
         turn.admission().results().limit(bytes);
     }
 
+    /// Sets the limits of transactions. Called before the first step, if at all.
+    public void limitTransactions(TransactionLimits limits) {
+        transactions.limit(limits);
+    }
+
+    /// The transactions that this node coordinates, and the locks of the groups that it leads.
+    public TransactionStatus transactions() {
+        return transactions.status();
+    }
+
     /// The latest monotonic time at which [NodeInput.Wakeup] must be stepped.
     public long nextDeadlineNanos() {
         long deadline = requests.nextDeadlineNanos();
@@ -141,6 +160,9 @@ public final class NodeCore {
         }
         if (deadline - checker.nextDeadlineNanos() > 0) {
             deadline = checker.nextDeadlineNanos();
+        }
+        if (deadline - transactions.nextDeadlineNanos() > 0) {
+            deadline = transactions.nextDeadlineNanos();
         }
         long hosted = registry.nextDeadlineNanos();
         return deadline - hosted < 0 ? deadline : hosted;
@@ -235,6 +257,9 @@ public final class NodeCore {
             case NodeInput.WentBack(GroupId id) -> onLane(id, GroupReplica::wentBack);
             case NodeInput.Applied applied ->
                     onLane(applied.group(), group -> applied(group, applied));
+            case NodeInput.LocksChanged change ->
+                    onLane(change.group(), group -> transactions.locksChanged(group, change));
+            case NodeInput.Transact(var step) -> transactions.take(step);
             case NodeInput.Answered answered -> answered(answered);
             case NodeInput.QueryFailed failure -> queryFailed(failure);
             case NodeInput.Flushed(GroupId group, long index) -> registry.flushed(group, index);
@@ -260,11 +285,7 @@ public final class NodeCore {
                 turn.admission().room(room);
                 registry.roomChanged();
             }
-            case NodeInput.StateRoom(GroupId group, boolean isFull) -> {
-                turn.admission().full(group, isFull);
-                checker.stateRoom(group, isFull);
-                registry.roomChanged();
-            }
+            case NodeInput.StateRoom(GroupId group, boolean isFull) -> stateRoom(group, isFull);
             case NodeInput.JournalShare(GroupId group, boolean isOver) -> {
                 turn.admission().share(group, isOver);
                 registry.step(group, new RaftInput.Compact());
@@ -278,6 +299,12 @@ public final class NodeCore {
             }
             case NodeInput.Wakeup() -> runTimers();
         }
+    }
+
+    private void stateRoom(GroupId group, boolean isFull) {
+        turn.admission().full(group, isFull);
+        checker.stateRoom(group, isFull);
+        registry.roomChanged();
     }
 
     private void linkChanged(NodeId peer, boolean up) {
@@ -295,6 +322,7 @@ public final class NodeCore {
         hints.announce(view(), registry.all());
         registry.wakeup();
         checker.wakeup();
+        transactions.wakeup();
         memory.enforce(registry);
     }
 
@@ -314,8 +342,12 @@ public final class NodeCore {
             registry.openPending();
             mover.run();
             requests.reroute();
+            transactions.flush();
             registry.flush();
-        } while (!registry.isFlushed() || requests.mustReroute() || mover.hasWork());
+        } while (!registry.isFlushed()
+                || requests.mustReroute()
+                || mover.hasWork()
+                || transactions.hasWork());
         registry.sleeping().flush();
         turn.end();
     }
@@ -376,6 +408,7 @@ public final class NodeCore {
                     turn.loads().stored(from, sizes, turn.now().nanos());
             case PeerMessage.Check(GroupId group, var content) ->
                     checker.received(from, group, content);
+            case PeerMessage.AboutGrant(var content) -> transactions.received(from, content);
             case PeerMessage.Support support -> registry.sleeping().received(from, support);
             // a refused request is answered separately; a refused Raft message counts as lost, and
             // the shell has logged it

@@ -11,6 +11,7 @@ import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -94,6 +95,8 @@ public sealed interface NodeEffect {
     /// @param asOfMicros log time of the requested state, in microseconds; [Long#MAX_VALUE] for the
     ///   newest state
     /// @param routing the owners of the vShards, as this node knows them
+    /// @param closedMicros the query waits for transactions that may have written up to this log
+    ///   time; 0 for none
     record Query(
             long requestId,
             GroupId group,
@@ -102,8 +105,31 @@ public sealed interface NodeEffect {
             long appliedMicros,
             long asOfMicros,
             long deadlineNanos,
-            RoutingTable routing)
+            RoutingTable routing,
+            long closedMicros)
             implements ForStateMachine {
+        /// A query that waits for all transactions that may have written the requested state.
+        public Query(
+                long requestId,
+                GroupId group,
+                Bytes query,
+                long appliedIndex,
+                long appliedMicros,
+                long asOfMicros,
+                long deadlineNanos,
+                RoutingTable routing) {
+            this(
+                    requestId,
+                    group,
+                    query,
+                    appliedIndex,
+                    appliedMicros,
+                    asOfMicros,
+                    deadlineNanos,
+                    routing,
+                    asOfMicros);
+        }
+
         /// Whether the cluster has ever moved a vShard.
         public boolean hasMoves() {
             return routing.hasMoves();
@@ -202,6 +228,9 @@ public sealed interface NodeEffect {
 
     /// Sends a message to a peer. Best effort.
     record Send(NodeId to, PeerMessage message) implements NodeEffect {}
+
+    /// An effect of the coordinator of this node's transactions.
+    record Transact(CoordinatorEffect effect) implements NodeEffect {}
 
     /// Answers a client of this node.
     record Reply(long requestId, Outcome outcome) implements NodeEffect {}

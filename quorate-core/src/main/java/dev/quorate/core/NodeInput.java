@@ -11,6 +11,8 @@ import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.KeptResults;
 import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.CoordinatorInput;
+import dev.quorate.transaction.LockEvent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -97,6 +99,16 @@ public sealed interface NodeInput {
             long tickAtMicros,
             KeptResults remembered)
             implements NodeInput {}
+
+    /// The locks of a state machine that supports transactions. Precedes the [Opened], [Restored]
+    /// or [Applied] that includes them.
+    ///
+    /// @param isWhole whether the events begin with an empty table
+    record LocksChanged(GroupId group, boolean isWhole, List<LockEvent> events)
+            implements NodeInput {}
+
+    /// An input for the coordinator of this node's transactions.
+    record Transact(CoordinatorInput input) implements NodeInput {}
 
     /// The state machine has answered.
     ///

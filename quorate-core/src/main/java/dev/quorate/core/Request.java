@@ -7,10 +7,15 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.transaction.Age;
+import dev.quorate.transaction.LockGate;
+import dev.quorate.transaction.SlotQuery;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,8 @@ final class Request {
         PARKED,
         /// The leader's node to answer.
         FORWARDED,
+        /// Transactions to release its slots.
+        GATED,
         /// Its log entry to be applied on this node.
         PROPOSED,
         /// The read index to be confirmed and applied, then the state machine to answer.
@@ -129,6 +136,8 @@ final class Request {
     private long leaseTerm;
     private boolean leaseRefused;
     private @Nullable String doubt;
+    private @Nullable TransactionEntry transaction;
+    private LockGate.@Nullable Need need;
 
     /// @param id unique on this node
     /// @param origin the node that forwarded it; null for a client of this node
@@ -241,19 +250,22 @@ final class Request {
                 : outcome;
     }
 
-    /// The log time that the hand-over of a vShard gives to an entry; 0 for none.
+    /// The log time that a transaction or the hand-over of a vShard gives to an entry; 0 for none.
     static long givenStamp(Entry entry) {
         long afterMicros =
-                entry.kind() == Entry.Kind.SESSION_COMMAND
-                        ? ShardChange.afterMicros(entry.payload())
-                        : 0;
+                entry.kind() == Entry.Kind.SESSION_COMMAND ? afterMicros(entry.payload()) : 0;
         return afterMicros == 0 ? 0 : afterMicros + 1;
+    }
+
+    private static long afterMicros(Bytes payload) {
+        return TransactionEntry.isOne(payload)
+                ? TransactionEntry.afterMicros(payload)
+                : ShardChange.afterMicros(payload);
     }
 
     /// The input that proposes it as an entry of this kind.
     RaftInput.Propose proposal(Entry.Kind entry) {
-        long afterMicros =
-                entry == Entry.Kind.SESSION_COMMAND ? ShardChange.afterMicros(payload()) : 0;
+        long afterMicros = entry == Entry.Kind.SESSION_COMMAND ? afterMicros(payload()) : 0;
         return new RaftInput.Propose(id, entry, payload(), afterMicros);
     }
 
@@ -333,6 +345,52 @@ final class Request {
 
     void served(Served as) {
         served = as;
+    }
+
+    // ---- transactions ----
+
+    /// The step of a transaction that it carries; null for none.
+    @Nullable TransactionEntry transaction() {
+        if (transaction == null
+                && kind() == Kind.SESSION_WRITE
+                && TransactionEntry.isOne(payload())) {
+            transaction = TransactionEntry.decode(payload());
+        }
+        return transaction;
+    }
+
+    /// Whether locks are held until it is done. No limit on load refuses it, since waiting requests
+    /// could then block their own release (rule R34).
+    boolean leadsToRelease() {
+        return kind() == Kind.READ
+                ? SlotQuery.isUnderGrant(payload())
+                : transaction() != null && !(transaction instanceof TransactionEntry.Lock);
+    }
+
+    /// What it waits for at the gate; null if it need not pass the gate.
+    LockGate.@Nullable Need need() {
+        return need;
+    }
+
+    void needs(LockGate.Need slots) {
+        need = slots;
+    }
+
+    /// Its entry of this log time was not applied, because transactions use some of its slots.
+    void metLock(SlotSet slots, long entryMicros) {
+        if (need == null) {
+            boolean isMove = kind() == Kind.SESSION_WRITE && ShardChange.isOne(payload());
+            need =
+                    new LockGate.Need(
+                            slots,
+                            new Age(entryMicros, 0),
+                            null,
+                            isMove ? slots.vshards().getFirst() : null);
+        }
+    }
+
+    void gated() {
+        stage = Stage.GATED;
     }
 
     // ---- reads on a lease ----------------------------------------------------------------------

@@ -11,9 +11,11 @@ import dev.quorate.metadata.MetadataFormatException;
 import dev.quorate.session.LoadParts;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +38,23 @@ final class RequestCheck {
         if (problem != null) {
             return new Rejected(Code.INVALID, Retry.NEVER, /* leader= */ null, problem);
         }
+        return refusalOfVersion(
+                () -> versionNeeded(content),
+                clusterVersion,
+                isForwarded && !content.group().equals(GroupId.METADATA));
+    }
+
+    /// The refusal of a command that a transaction writes; null if it may be in a log.
+    @Nullable Rejected refusalOfCommand(Bytes command, int clusterVersion) {
+        return refusalOfVersion(
+                () -> versionOf.applyAsInt(command), clusterVersion, /* isForwarded= */ false);
+    }
+
+    private static @Nullable Rejected refusalOfVersion(
+            IntSupplier version, int clusterVersion, boolean isForwarded) {
         int needed;
         try {
-            needed = versionNeeded(content);
+            needed = version.getAsInt();
         } catch (RuntimeException | Error failure) {
             // thrown by the application's code, which must not stop the node
             return new Rejected(
@@ -48,10 +64,7 @@ final class RequestCheck {
                     "the version of the command cannot be determined: " + failure);
         }
         // the version only rises, and the other node may have seen that earlier than this one
-        boolean isChecked =
-                isForwarded
-                        && !content.group().equals(GroupId.METADATA)
-                        && needed != StateMachineFactory.UNKNOWN_VERSION;
+        boolean isChecked = isForwarded && needed != StateMachineFactory.UNKNOWN_VERSION;
         if (isChecked || needed <= Math.max(1, clusterVersion)) {
             return null;
         }
@@ -78,6 +91,9 @@ final class RequestCheck {
         if (content.kind() == Kind.SESSION_WRITE && ShardChange.isOne(content.payload())) {
             ShardChange change = ShardChange.decode(content.payload());
             return LoadParts.isPart(change) ? ClusterVersion.V4 : change.since();
+        }
+        if (content.kind() == Kind.SESSION_WRITE && TransactionEntry.isOne(content.payload())) {
+            return ClusterVersion.V4;
         }
         return versionOf.applyAsInt(
                 content.kind() == Kind.SESSION_WRITE
@@ -127,6 +143,8 @@ final class RequestCheck {
         try {
             if (ShardChange.isOne(payload)) {
                 ShardChange.decode(payload);
+            } else if (TransactionEntry.isOne(payload)) {
+                TransactionEntry.decode(payload);
             } else {
                 SessionCommand.decode(payload);
             }

@@ -39,7 +39,8 @@ final class RequestTable {
         long bytes = payloadBytes + next.payload().length();
         return size == 0
                 || next.group().equals(GroupId.METADATA)
-                || (size < limits.requestsMax() && bytes <= limits.requestBytesMax());
+                || (size < limits.requestsMax() && bytes <= limits.requestBytesMax())
+                || next.leadsToRelease();
     }
 
     void add(Request request) {

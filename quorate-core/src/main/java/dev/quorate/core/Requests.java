@@ -8,7 +8,6 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
 import dev.quorate.raft.RaftEffect;
-import dev.quorate.session.SessionCommand;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
@@ -20,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// one answer.
 ///
 /// A request is *parked* while no leader of its group is known, *forwarded* to another node,
-/// *proposed*, or *reading*. A write is reported as not applied only when that is certain; a write
-/// that was given to a leader ends as applied, as refused by the log, or as unknown (rule R21).
+/// *gated* behind locks, *proposed*, or *reading*. A write is reported as not applied only when
+/// that is certain; a write that was given to a leader ends as applied, as refused by the log, or
+/// as unknown (rule R21).
 final class Requests {
     /// Client id of the node's own requests whose answer is not needed.
     static final long NODE_ITSELF = Long.MIN_VALUE;
@@ -133,30 +133,41 @@ final class Requests {
         } else if (!group.raft().takesProposals()) {
             request.parked(turn.now().nanos());
         } else {
-            String shortage = shortage(request);
-            if (shortage == null) {
+            String shortage =
+                    turn.admission()
+                            .shortage(request, limits.rememberedMax(), turn.now().wallMicros());
+            if (shortage != null) {
+                refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
+            } else if (request.need() == null && request.transaction() == null) {
                 group.propose(request);
             } else {
-                refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
+                proposeWithLocks(request, group);
             }
         }
     }
 
-    /// Why there is no room for a write or its result; null if there is.
-    private @Nullable String shortage(Request write) {
-        String disk = turn.admission().shortage(write.group());
-        if (disk != null
-                || write.kind() != Kind.SESSION_WRITE
-                || !SessionCommand.isOne(write.payload())) {
-            return disk;
+    private void proposeWithLocks(Request request, GroupReplica group) {
+        GroupLocks locks = group.locks();
+        if (locks != null) {
+            locks.propose(request);
+        } else if (group.reads().appliedTerm() == 0) {
+            refuse(
+                    request,
+                    Code.OVERLOADED,
+                    Retry.LATER,
+                    null,
+                    "the state machine of " + group.id() + " is being opened");
+        } else {
+            refuse(
+                    request,
+                    Code.UNSUPPORTED,
+                    Retry.NEVER,
+                    null,
+                    "the state machine of "
+                            + group.id()
+                            + " supports no transactions: it must implement"
+                            + " TransactionalStateMachine");
         }
-        return turn.admission()
-                .results()
-                .refusal(
-                        write.group(),
-                        SessionCommand.keyOf(write.payload()),
-                        limits.rememberedMax(),
-                        turn.now().wallMicros());
     }
 
     /// Whether this follower may answer the read after asking its leader for the read index.
@@ -402,6 +413,19 @@ final class Requests {
             case PARKED -> {
                 if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
                     refuse(request, Code.NO_LEADER, Retry.LATER, null, parkedReason(request));
+                }
+            }
+            case GATED -> {
+                // early, so that a node that has forwarded it learns that it was not applied
+                if (now + 3 * SWEEP_NANOS - request.deadlineNanos() >= 0
+                        && directory.hosted(request.group()) instanceof GroupReplica group
+                        && (late || request.origin() != null)) {
+                    refuse(
+                            request,
+                            Code.TIMEOUT,
+                            Retry.LATER,
+                            null,
+                            Objects.requireNonNull(group.locks()).obstacleOf(request));
                 }
             }
             case READING, SETTLED -> {

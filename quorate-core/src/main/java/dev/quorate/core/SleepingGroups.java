@@ -141,7 +141,8 @@ final class SleepingGroups {
         Moment now = turn.now();
         if (group.id().equals(GroupId.METADATA)
                 || !group.raft().isIdle(now)
-                || group.reads().waitsForTime()) {
+                || group.reads().waitsForTime()
+                || (group.locks() instanceof GroupLocks locks && !locks.isIdle())) {
             return;
         }
         boolean isSupported = true;

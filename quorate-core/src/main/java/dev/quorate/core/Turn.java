@@ -48,6 +48,11 @@ final class Turn {
         return now.wallMicros() + Math.max(0, correctionMicros);
     }
 
+    /// The cluster's time, as far as this node knows it.
+    long correctedMicros() {
+        return now.wallMicros() + correctionMicros;
+    }
+
     Admission admission() {
         return admission;
     }

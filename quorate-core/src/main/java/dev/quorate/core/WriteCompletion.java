@@ -1,13 +1,24 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.types.SlotSet;
+import org.jspecify.annotations.Nullable;
 
 /// Completes the request whose entry was applied, and reroutes one whose entry was replaced by
-/// another.
-record WriteCompletion(Requests requests, Outcome outcome) implements GroupWrites.Listener {
+/// another or has met a lock.
+///
+/// @param locked see [Results#locked()]
+record WriteCompletion(
+        Requests requests, Outcome outcome, @Nullable SlotSet locked, long stampMicros)
+        implements GroupWrites.Listener {
     @Override
     public void applied(Request request) {
-        requests.answer(request, outcome);
+        if (locked == null) {
+            requests.answer(request, outcome);
+        } else {
+            request.metLock(locked, stampMicros);
+            requests.retry(request);
+        }
     }
 
     @Override

@@ -12,12 +12,14 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One group's open state machine on its lane: applies log entries and posts the results.
 final class OpenMachine {
@@ -107,6 +109,21 @@ final class OpenMachine {
         return exports;
     }
 
+    /// Null if the machine supports no transactions.
+    @Nullable MachineLocks locks() {
+        return sessions.locks();
+    }
+
+    /// Posts all locks, after the machine was opened or restored.
+    void postLocks(Completions completions) {
+        MachineLocks locks = locks();
+        if (locks != null) {
+            completions.post(
+                    new NodeInput.LocksChanged(
+                            group, /* isWhole= */ true, locks.table().asEvents()));
+        }
+    }
+
     ReplicaDigests digests() {
         return digests;
     }
@@ -171,6 +188,11 @@ final class OpenMachine {
     private void complete(List<EntryResult> results, Completions completions) {
         List<Apply> batches = unfinished;
         unfinished = List.of();
+        MachineLocks locks = locks();
+        if (locks != null && locks.hasEvents()) {
+            completions.post(
+                    new NodeInput.LocksChanged(group, /* isWhole= */ false, locks.takeEvents()));
+        }
         long tickAtMicros = sessions.tickAtMicros();
         int next = 0;
         for (Apply batch : batches) {

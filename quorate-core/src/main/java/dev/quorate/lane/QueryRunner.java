@@ -7,6 +7,9 @@ import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.backup.LaneQuery;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
+import dev.quorate.session.MachineLocks;
+import dev.quorate.transaction.SlotQuery;
+import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
@@ -146,6 +149,13 @@ final class QueryRunner {
                         query.asOfMicros());
         try {
             boolean isForBackup = LaneQuery.isOne(query.query());
+            MachineLocks locks = isForBackup ? null : open.locks();
+            if (locks != null && SlotQuery.isOne(query.query())) {
+                return !open.isUnfinished() && answerTransaction(query, locks);
+            }
+            if (locks != null && mustWait(query, locks)) {
+                return false;
+            }
             if (!isForBackup && open.hasMoved(query)) {
                 refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
                 return true;
@@ -177,6 +187,20 @@ final class QueryRunner {
             log.warn("Query failed in the state machine of " + query.group(), failure);
             refuse(query, Code.QUERY_FAILED, "its state machine threw " + failure);
         }
+        return true;
+    }
+
+    /// While the disk is full, the table may have ended a grant whose writes the machine lacks.
+    private static boolean mustWait(Query query, MachineLocks locks) {
+        return (locks.hasEvents() && query.closedMicros() > 0)
+                || locks.holdsBack(query.query(), query.appliedIndex(), query.closedMicros());
+    }
+
+    private boolean answerTransaction(Query query, MachineLocks locks) {
+        TransactionAnswer answer =
+                locks.answer(
+                        SlotQuery.decode(query.query()), query.appliedIndex(), query::isFirstOwner);
+        completions.post(new NodeInput.Answered(query.requestId(), query.group(), answer.encode()));
         return true;
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
@@ -66,6 +67,11 @@ final class ResultDigest {
             addHash(vshardOf(payload), hash(payload, result));
         } else if (ShardChange.isOne(payload)) {
             addHash(ShardChange.decode(payload).vshard().value(), hash(null, result));
+        } else if (TransactionEntry.isOne(payload)
+                && result instanceof EntryResult.Value(Bytes answer)) {
+            addHash(
+                    Digests.NO_VSHARD,
+                    answer.at(0)); // only the leader adds the first values of a grant
         } else if (SessionCommand.isOne(payload)) {
             SessionCommand write = SessionCommand.decode(payload);
             addHash(write.key().vShard(), hash(write.command(), result));
@@ -96,6 +102,7 @@ final class ResultDigest {
             case EntryResult.Repeated _ -> 1;
             case EntryResult.Moved _ -> 2;
             case EntryResult.Refused _ -> 3;
+            case EntryResult.Locked _ -> 4;
         };
     }
 

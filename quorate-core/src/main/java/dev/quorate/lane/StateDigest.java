@@ -10,6 +10,7 @@ import dev.quorate.check.CheckMessage.Unable;
 import dev.quorate.check.Digests;
 import dev.quorate.session.SessionKey;
 import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Objects;
@@ -44,6 +45,8 @@ final class StateDigest {
             ShardRow shard = ShardRow.of(row.name());
             boolean isUnclean = shard.state() == ShardRow.State.AWAY && !row.result().isEmpty();
             sum.add(Aspect.OWNERSHIP, shard.vshard().value(), Hash64.of(hash, isUnclean ? 1 : 0));
+        } else if (LockRows.isOne(row.name())) {
+            sum.add(Aspect.SESSIONS, Digests.NO_VSHARD, Hash64.of(hash, row.result()));
         } else {
             SessionKey key = SessionKey.decode(row.name());
             // an expired row is deleted with some later command, and has no effect until then

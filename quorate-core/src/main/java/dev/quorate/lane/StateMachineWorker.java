@@ -295,6 +295,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         machine.load();
         machines.put(group, machine);
         reopening.remove(group);
+        machine.postLocks(completions);
         completions.post(new NodeInput.Opened(group, machine.openedAt()));
     }
 
@@ -401,6 +402,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         try (SnapshotExchange.Content content = snapshots.fetched(group, meta)) {
             machine.restore(meta, content);
         }
+        machine.postLocks(completions);
         queries.changed(group);
         completions.post(new NodeInput.Restored(group, meta));
     }

@@ -1,5 +1,6 @@
 package dev.quorate.session;
 
+import dev.quorate.transaction.Attempt;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
@@ -27,6 +28,16 @@ public record SessionKey(
     public static SessionKey of(RequestId id, VShardId shard) {
         return new SessionKey(
                 shard.value(), id.high(), id.low(), /* sequence= */ 0, id.expiresAtMicros());
+    }
+
+    /// The key under which the home of an attempt keeps its decision (rule R28).
+    public static SessionKey ofDecision(Attempt attempt) {
+        return new SessionKey(
+                attempt.home().value(),
+                attempt.id(),
+                attempt.coordinator().value(),
+                /* sequence= */ -1,
+                attempt.limitMicros());
     }
 
     /// Whether the key is that of a [RequestId]; sessions count their writes from 1.

@@ -2,6 +2,7 @@ package dev.quorate.session;
 
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ public final class SessionTable {
     /// Creates the table from the results that a state machine has kept.
     public SessionTable(List<Remembered> kept) {
         for (Remembered row : kept) {
-            if (!ShardRow.isOne(row.name())) {
+            if (!ShardRow.isOne(row.name()) && !LockRows.isOne(row.name())) {
                 put(SessionKey.decode(row.name()), row.result());
             }
         }

@@ -5,6 +5,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.raft.Entry;
@@ -13,6 +14,7 @@ import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.shard.Tick;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps a state machine so that each session write is applied once (rule R20): takes log entries
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The machine stores the results, in the same durable unit as their effects; this class decides
 /// which writes are new. It also refuses writes to vShards that the group does not own (rule R17),
-/// and applies the steps of their moves. One lane owns it.
+/// and applies the steps of their moves and of transactions. One lane owns it.
 public final class SessionedMachine {
     /// Sees each entry that takes effect, with its complete result, also if no client waits for it.
     public interface Observer {
@@ -46,6 +49,7 @@ public final class SessionedMachine {
     private Observer observer = (_, _) -> {};
     private SessionTable sessions;
     private ShardTable shards;
+    private @Nullable MachineLocks locks;
     private List<Bytes> forget = new ArrayList<>();
     private long appliedIndex;
 
@@ -60,9 +64,23 @@ public final class SessionedMachine {
     /// Wraps an open machine.
     public SessionedMachine(StateMachine machine) {
         this.machine = machine;
-        this.sessions = new SessionTable(machine.remembered());
-        this.shards = new ShardTable(machine.remembered());
         this.appliedIndex = machine.durableApplied();
+        loadTables();
+    }
+
+    private void loadTables() {
+        List<Remembered> kept = machine.remembered();
+        sessions = new SessionTable(kept);
+        shards = new ShardTable(kept);
+        locks =
+                machine instanceof TransactionalStateMachine able
+                        ? new MachineLocks(able, kept, sessions, shards)
+                        : null;
+    }
+
+    /// The locks of transactions; null if the machine supports none.
+    public @Nullable MachineLocks locks() {
+        return locks;
     }
 
     /// Sets the observer.
@@ -104,8 +122,7 @@ public final class SessionedMachine {
     public void restore(long index, StateMachine.SnapshotReader in) {
         machine.restore(index, in);
         appliedIndex = index;
-        sessions = new SessionTable(machine.remembered());
-        shards = new ShardTable(machine.remembered());
+        loadTables();
         forget = new ArrayList<>();
     }
 
@@ -191,6 +208,9 @@ public final class SessionedMachine {
     }
 
     private void take(Entry entry, Batch batch) {
+        if (locks != null && entry.index() >= appliedIndex) {
+            locks.next(entry);
+        }
         if (entry.index() <= appliedIndex) {
             batch.alreadyApplied(entry);
             return;
@@ -201,6 +221,8 @@ public final class SessionedMachine {
             case SESSION_COMMAND -> {
                 if (ShardChange.isOne(entry.payload())) {
                     shardChange(entry, batch);
+                } else if (TransactionEntry.isOne(entry.payload())) {
+                    transaction(entry, batch);
                 } else if (CheckEntry.isOne(entry.payload())) {
                     batch.answer(Bytes.EMPTY);
                 } else {
@@ -212,20 +234,45 @@ public final class SessionedMachine {
         }
     }
 
+    private void transaction(Entry entry, Batch batch) {
+        if (locks == null) {
+            throw new UnknownCommand(
+                    "entry "
+                            + entry.index()
+                            + " is a step of a transaction, and the state machine is no"
+                            + " TransactionalStateMachine");
+        }
+        batch.transaction(entry, locks.apply(entry, entry.index() >= awaitedFrom, forget));
+    }
+
     private void command(Entry entry, Batch batch) {
-        if (shards.isPaused(entry.stampMicros())) {
-            batch.paused();
+        EntryResult refusal =
+                refusal(
+                        entry,
+                        entry.payload(),
+                        shards.isEmpty() ? null : notWritable(entry.payload()));
+        if (refusal != null) {
+            batch.result(refusal);
             return;
         }
-        VShardId elsewhere = shards.isEmpty() ? null : notWritable(entry.payload());
-        if (elsewhere == null) {
-            if (shards.hasMarks() && machine instanceof ShardedStateMachine sharded) {
-                forget.addAll(shards.changed(sharded.vshardsOf(entry.payload())));
-            }
-            batch.command(entry, entry.payload(), null);
-        } else {
-            batch.moved(elsewhere);
+        if (shards.hasMarks() && machine instanceof ShardedStateMachine sharded) {
+            forget.addAll(shards.changed(sharded.vshardsOf(entry.payload())));
         }
+        batch.command(entry, entry.payload(), null);
+    }
+
+    /// Why a command is not applied now; null if it is.
+    ///
+    /// @param elsewhere a vShard of the command that the group must not write
+    private @Nullable EntryResult refusal(
+            Entry entry, Bytes command, @Nullable VShardId elsewhere) {
+        if (shards.isPaused(entry.stampMicros())) {
+            return EntryResult.Moved.PAUSED;
+        }
+        if (elsewhere != null) {
+            return EntryResult.Moved.of(elsewhere);
+        }
+        return locks == null ? null : locks.admit(command);
     }
 
     private @Nullable VShardId notWritable(Bytes command) {
@@ -263,6 +310,11 @@ public final class SessionedMachine {
         }
         if (!(machine instanceof ShardedStateMachine sharded)) {
             batch.answer(ShardAnswer.REFUSED.encode());
+            return;
+        }
+        EntryResult refusal = locks == null ? null : locks.admit(change);
+        if (refusal != null) {
+            batch.result(refusal);
             return;
         }
         ShardTable.Decision decision = shards.decide(change, entry.index(), entry.stampMicros());
@@ -314,16 +366,15 @@ public final class SessionedMachine {
                             .formatted(leftMicros, SessionTable.WINDOW_MICROS_MAX));
         } else if (sessions.contains(key)) {
             batch.repeat(key);
-        } else if (shards.isPaused(entry.stampMicros())) {
-            batch.paused();
         } else {
-            VShardId elsewhere = shards.isEmpty() ? null : notWritable(write);
-            if (elsewhere == null) {
+            EntryResult refusal =
+                    refusal(entry, write.command(), shards.isEmpty() ? null : notWritable(write));
+            if (refusal == null) {
                 forget.addAll(shards.changed(vshardsOf(write)));
                 sessions.begin(key);
                 batch.command(entry, write.command(), key);
             } else {
-                batch.moved(elsewhere);
+                batch.result(refusal);
             }
         }
     }
@@ -353,7 +404,7 @@ public final class SessionedMachine {
                 int slot,
                 @Nullable SessionKey first,
                 @Nullable SessionKey again,
-                @Nullable EntryResult known) {}
+                @Nullable Supplier<EntryResult> known) {}
 
         private final List<Command> commands = new ArrayList<>();
         private final List<Source> sources = new ArrayList<>();
@@ -373,7 +424,7 @@ public final class SessionedMachine {
                     entry.kind() == Entry.Kind.COMMAND
                             || entry.kind() == Entry.Kind.SESSION_COMMAND;
             if (hasResult) {
-                sources.add(new Source(-1, null, null, new EntryResult.Value(Bytes.EMPTY)));
+                answer(Bytes.EMPTY);
             }
         }
 
@@ -396,17 +447,18 @@ public final class SessionedMachine {
         }
 
         void answer(Bytes result) {
-            sources.add(new Source(-1, null, null, new EntryResult.Value(result)));
+            result(new EntryResult.Value(result));
         }
 
-        void moved(VShardId vshard) {
-            String sentence = vshard + " is moving to another group, or has moved; try again";
-            sources.add(new Source(-1, null, null, new EntryResult.Moved(sentence)));
+        void transaction(Entry entry, MachineLocks.Effect effect) {
+            if (effect.command() != null) {
+                add(entry, effect.command(), null);
+            }
+            sources.add(new Source(commands.size() - 1, null, null, effect.result()));
         }
 
-        void paused() {
-            String sentence = "the group refuses writes for a moment, for a backup; try again";
-            sources.add(new Source(-1, null, null, new EntryResult.Moved(sentence)));
+        void result(EntryResult known) {
+            sources.add(new Source(-1, null, null, () -> known));
         }
 
         private void add(Entry entry, Bytes command, @Nullable Bytes name) {
@@ -420,7 +472,7 @@ public final class SessionedMachine {
             Bytes first = sessions.result(key);
             Integer slot = slots.get(identity(key));
             if (first != null) {
-                sources.add(new Source(-1, null, key, new EntryResult.Repeated(first)));
+                result(new EntryResult.Repeated(first));
             } else if (slot != null) {
                 sources.add(new Source(slot, null, key, null));
             } else {
@@ -436,7 +488,7 @@ public final class SessionedMachine {
         }
 
         void refuse(Code code, String sentence) {
-            sources.add(new Source(-1, null, null, new EntryResult.Refused(code, sentence)));
+            result(new EntryResult.Refused(code, sentence));
         }
 
         boolean isApplied() {
@@ -453,7 +505,7 @@ public final class SessionedMachine {
             }
             List<EntryResult> completed = new ArrayList<>();
             while (returned < sources.size() && sources.get(returned).slot() < answers.size()) {
-                completed.add(result(sources.get(returned++)));
+                completed.add(resultOf(sources.get(returned++)));
             }
             return completed;
         }
@@ -475,9 +527,9 @@ public final class SessionedMachine {
             return first;
         }
 
-        private EntryResult result(Source source) {
+        private EntryResult resultOf(Source source) {
             if (source.known() != null) {
-                return source.known();
+                return source.known().get();
             }
             Bytes result = answers.get(source.slot());
             if (source.again() != null) {

@@ -125,7 +125,9 @@ public enum FrameType {
     ANSWER_PART(
             35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX, Feature.ANSWER_PARTS),
     /// [PeerMessage.Check].
-    CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX);
+    CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
+    /// [PeerMessage.AboutGrant].
+    ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 64);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -219,6 +221,7 @@ public enum FrameType {
             case SizeReport _ -> SIZE_REPORT;
             case Support _ -> SUPPORT;
             case PeerMessage.Check _ -> CHECK;
+            case PeerMessage.AboutGrant _ -> ABOUT_GRANT;
         };
     }
 
@@ -265,6 +268,8 @@ public enum FrameType {
                         case Raft raft -> bulkLane(raft.group().value(), lanes);
                         case Forward forward -> bulkLane(forward.group().value(), lanes);
                         case AnswerPart part -> bulkLane(part.requestId(), lanes);
+                        case PeerMessage.AboutGrant about ->
+                                bulkLane(about.message().grant().group().value(), lanes);
                         case PeerMessage.Check check -> bulkLane(check.group().value(), lanes);
                         case Answer answer -> bulkLane(answer.requestId(), lanes);
                         case Leads _,

@@ -7,6 +7,7 @@ import dev.quorate.check.CheckMessage;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.swim.SupportMessage;
+import dev.quorate.transaction.GrantMessage;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
@@ -79,6 +80,7 @@ public final class PeerCodec {
                     case OwnAddress own -> 12 + Bytes.utf8(own.linksAddress()).length();
                     case PeerAddress peer -> 20 + Bytes.utf8(peer.linksAddress()).length();
                     case Invitation invitation -> 12 + 16 * invitation.founders().size();
+                    case PeerMessage.AboutGrant _ -> Integer.BYTES + GrantMessage.BYTES;
                     case PeerMessage.Check check ->
                             12 + CheckCodec.encode(check.message()).length();
                     case ClockRequest _ -> 8;
@@ -164,6 +166,8 @@ public final class PeerCodec {
                     target.putLong(founder.node().value()).putLong(founder.replica().value());
                 }
             }
+            case PeerMessage.AboutGrant(GrantMessage content) ->
+                    content.encode().writeTo(target.putInt(GrantMessage.BYTES));
             case PeerMessage.Check(GroupId group, CheckMessage content) -> {
                 Bytes encoded = CheckCodec.encode(content);
                 target.putLong(group.value()).putInt(encoded.length());
@@ -203,6 +207,7 @@ public final class PeerCodec {
                     LoadReport _,
                     SizeReport _,
                     PeerMessage.Check _,
+                    PeerMessage.AboutGrant _,
                     Support _ ->
                     0;
         };
@@ -303,6 +308,7 @@ public final class PeerCodec {
             case OWN_ADDRESS -> ownAddress(in);
             case PEER_ADDRESS -> peerAddress(in);
             case CHECK -> check(in);
+            case ABOUT_GRANT -> aboutGrant(in);
             case INVITATION -> invitation(in);
             case CLOCK_REQUEST -> new ClockRequest(in.i64("asked at"));
             case CLOCK_REPLY -> new ClockReply(in.i64("asked at"), in.i64("wall clock"));
@@ -356,6 +362,15 @@ public final class PeerCodec {
             return new PeerMessage.Check(group, CheckCodec.message(in.bytes("message")));
         } catch (MalformedBytes malformed) {
             throw new MalformedFrame("a message of a check: " + malformed.getMessage());
+        }
+    }
+
+    private static PeerMessage.AboutGrant aboutGrant(FrameReader in) {
+        Bytes message = in.bytes("message");
+        try {
+            return new PeerMessage.AboutGrant(GrantMessage.decode(message));
+        } catch (IllegalArgumentException malformed) {
+            throw new MalformedFrame("a message about a grant: " + malformed.getMessage());
         }
     }
 
@@ -479,6 +494,7 @@ public final class PeerCodec {
                     CLOCK_REPLY,
                     LOAD_REPORT,
                     SIZE_REPORT,
+                    ABOUT_GRANT,
                     CHECK,
                     SUPPORT ->
                     throw new IllegalStateException(type + " is not a message between replicas");

@@ -6,6 +6,7 @@ import dev.quorate.check.CheckMessage;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.swim.SupportMessage;
+import dev.quorate.transaction.GrantMessage;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -191,4 +192,8 @@ public sealed interface PeerMessage {
 
     /// A step in the comparison or repair of a group's replicas. Sent from cluster version 4 on.
     record Check(GroupId group, CheckMessage message) implements PeerMessage {}
+
+    /// A message between a leader and the coordinator of a transaction. Sent from cluster version 4
+    /// on.
+    record AboutGrant(GrantMessage message) implements PeerMessage {}
 }

@@ -96,6 +96,8 @@ class CorePurityTest {
                 .definedBy("dev.quorate.check..")
                 .layer("session")
                 .definedBy("dev.quorate.session..")
+                .layer("transaction")
+                .definedBy("dev.quorate.transaction..")
                 .layer("shard")
                 .definedBy("dev.quorate.shard..")
                 .layer("api")
@@ -130,6 +132,7 @@ class CorePurityTest {
                 .mayOnlyBeAccessedByLayers("core")
                 .whereLayer("api")
                 .mayOnlyBeAccessedByLayers(
+                        "transaction",
                         "backup",
                         "coordination",
                         "recovery",
@@ -142,6 +145,8 @@ class CorePurityTest {
                         "wire",
                         "core",
                         "lane")
+                .whereLayer("transaction")
+                .mayOnlyBeAccessedByLayers("session", "service", "wire", "core", "lane", "recovery")
                 .whereLayer("shard")
                 .mayOnlyBeAccessedByLayers("backup", "session", "core", "lane", "recovery")
                 .whereLayer("placement")

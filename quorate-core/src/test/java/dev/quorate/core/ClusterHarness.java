@@ -487,6 +487,7 @@ final class ClusterHarness {
                     NodeEffect.MetadataApplied _,
                     NodeEffect.LeaderChanged _,
                     NodeEffect.Dismissed _,
+                    NodeEffect.Transact _,
                     NodeEffect.ConfigurationChanged _,
                     NodeEffect.ReleaseSnapshot _,
                     NodeEffect.DropFetched _ -> {}

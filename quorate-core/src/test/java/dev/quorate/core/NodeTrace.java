@@ -57,6 +57,7 @@ final class NodeTrace {
                     PeerMessage.SizeReport _,
                     PeerMessage.AnswerPart _,
                     PeerMessage.Check _,
+                    PeerMessage.AboutGrant _,
                     PeerMessage.Support _,
                     PeerMessage.Invitation _ ->
                     Optional.empty();

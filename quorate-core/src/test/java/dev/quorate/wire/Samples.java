@@ -13,6 +13,8 @@ import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.SupportMessage;
+import dev.quorate.transaction.GrantId;
+import dev.quorate.transaction.GrantMessage;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -115,6 +117,9 @@ final class Samples {
         digests.add(Aspect.RESULTS, 7, 0x1122334455667788L);
         all.put(
                 "check",
+                new PeerMessage.AboutGrant(
+                        new GrantMessage(
+                                GrantMessage.Kind.PROBE, new GrantId(new GroupId(3), 17, -5, 2))),
                 new PeerMessage.Check(
                         new GroupId(3),
                         new CheckMessage.Response(

@@ -59,7 +59,8 @@ final class StoreProcess implements Scheduler {
     }
 
     /// Starts a blocking operation. A crash ends it with an [Error].
-    void spawn(Runnable operation) {
+    @Override
+    public void spawn(Runnable operation) {
         Task task = new Task(operation);
         tasks.add(task);
         task.resume();
@@ -143,10 +144,11 @@ final class StoreProcess implements Scheduler {
         }
 
         void resume() {
+            Task outer = running;
             running = this;
             resumed.release();
             suspended.acquireUninterruptibly();
-            running = null;
+            running = outer;
             if (failure != null) {
                 throw failure instanceof Violation known
                         ? known

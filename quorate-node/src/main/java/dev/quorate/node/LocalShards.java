@@ -9,6 +9,7 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.ViewTracker;
+import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -20,24 +21,40 @@ import java.util.function.Consumer;
 
 /// The cluster's shards through this node: routes a request to the group of its vShard, and again
 /// if the vShard was moving to another group.
-final class LocalShards implements Shards {
+final class LocalShards implements Shards, TransactionRunner.Source {
     private static final long PAUSE_MILLIS = 5;
 
     private final RequestGateway gateway;
     private final ViewTracker view;
     private final LoadMeter load;
+    private final TransactionRunner transactions;
     private final boolean retries;
 
     /// @param load counts the answers
-    LocalShards(RequestGateway gateway, ViewTracker view, LoadMeter load) {
-        this(gateway, view, load, /* retries= */ true);
+    LocalShards(
+            RequestGateway gateway,
+            ViewTracker view,
+            LoadMeter load,
+            TransactionRunner transactions) {
+        this(gateway, view, load, transactions, /* retries= */ true);
     }
 
-    private LocalShards(RequestGateway gateway, ViewTracker view, LoadMeter load, boolean retries) {
+    private LocalShards(
+            RequestGateway gateway,
+            ViewTracker view,
+            LoadMeter load,
+            TransactionRunner transactions,
+            boolean retries) {
+        this.transactions = transactions;
         this.retries = retries;
         this.gateway = gateway;
         this.view = view;
         this.load = load;
+    }
+
+    @Override
+    public TransactionRunner transactions() {
+        return transactions;
     }
 
     private interface Sending {
@@ -91,7 +108,7 @@ final class LocalShards implements Shards {
 
     @Override
     public Shards withoutRetries() {
-        return new LocalShards(gateway, view, load, /* retries= */ false);
+        return new LocalShards(gateway, view, load, transactions, /* retries= */ false);
     }
 
     @Override

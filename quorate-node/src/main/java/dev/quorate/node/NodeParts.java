@@ -49,6 +49,8 @@ import dev.quorate.node.supervision.Health;
 import dev.quorate.node.supervision.NodeThreads;
 import dev.quorate.node.supervision.Subsystem;
 import dev.quorate.node.supervision.Subsystems;
+import dev.quorate.node.transaction.JobRunner;
+import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
@@ -94,6 +96,7 @@ final class NodeParts {
     private final LivenessLane liveness;
     private final Reactor reactor;
     private final RequestGateway gateway;
+    private final JobRunner transactions;
     private final Membership membership;
     private final ServiceUpgrade serviceUpgrade;
     private final @Nullable ClusterSecurity security;
@@ -155,6 +158,8 @@ final class NodeParts {
                 new RequestGateway(
                         reactor, catalog.bootEpoch() << BOOT_EPOCH_SHIFT, health::whyClosed);
         port.open(gateway);
+        transactions = new JobRunner(gateway, view, mailbox::post);
+        reactor.coordinateFor(transactions);
         membership = new Membership(port, view::view);
         security = start.security(catalog, peers, port);
         if (security != null) {
@@ -393,6 +398,10 @@ final class NodeParts {
 
     RequestGateway gateway() {
         return gateway;
+    }
+
+    TransactionRunner transactions() {
+        return transactions;
     }
 
     Membership membership() {

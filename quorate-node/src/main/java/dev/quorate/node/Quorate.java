@@ -72,7 +72,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         leases = new Leases(parts.groupZero(), parts.boot());
         sequences = new Sequences(parts.groupZero(), parts.boot());
         gateway = parts.gateway().completingOn(Callbacks.VIRTUAL);
-        shards = new LocalShards(gateway, parts.view(), parts.loadMeter());
+        shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
     }
 
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding
@@ -175,7 +175,10 @@ public final class Quorate implements Cluster, AutoCloseable {
     public Cluster completingOn(Executor executor) {
         Shards others =
                 new LocalShards(
-                        parts.gateway().completingOn(executor), parts.view(), parts.loadMeter());
+                        parts.gateway().completingOn(executor),
+                        parts.view(),
+                        parts.loadMeter(),
+                        parts.transactions());
         return new Cluster() {
             @Override
             public ClusterView view() {

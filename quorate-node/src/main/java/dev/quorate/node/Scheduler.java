@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,5 +39,10 @@ public interface Scheduler {
         CompletableFuture<Boolean> passed = new CompletableFuture<>();
         after(nanos, () -> passed.complete(true));
         join(passed);
+    }
+
+    /// Starts an operation that may block in the methods of this scheduler.
+    default void spawn(Runnable operation) {
+        Callbacks.VIRTUAL.execute(operation);
     }
 }

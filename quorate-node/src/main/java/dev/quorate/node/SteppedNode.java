@@ -10,6 +10,7 @@ import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.RequestQueue;
 import dev.quorate.node.runtime.ViewTracker;
+import dev.quorate.node.transaction.JobRunner;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -31,6 +32,7 @@ public final class SteppedNode implements Cluster {
     private final ViewTracker tracker;
     private final MetadataPort zero;
     private final RequestGateway gateway;
+    private final JobRunner transactions;
     private final Shards shards;
 
     /// Creates the client side of a node that has just started.
@@ -52,7 +54,8 @@ public final class SteppedNode implements Cluster {
         zero = new MetadataPort(tracker);
         gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "");
         zero.open(gateway);
-        shards = new LocalShards(gateway, tracker, new LoadMeter(scheduler.nanos()));
+        transactions = new JobRunner(gateway, tracker, core);
+        shards = new LocalShards(gateway, tracker, new LoadMeter(scheduler.nanos()), transactions);
     }
 
     /// Takes an effect of the core; ignores those that do not concern clients.
@@ -64,6 +67,8 @@ public final class SteppedNode implements Cluster {
         } else if (effect instanceof NodeEffect.LeaderChanged(var group, long term, var leader)) {
             tracker.leaderChanged(group, term, leader);
             tracker.publish();
+        } else if (effect instanceof NodeEffect.Transact(var step)) {
+            transactions.accept(step);
         } else if (effect instanceof NodeEffect.Reply(long id, Outcome outcome)) {
             ClientRequest request = pending.remove(id);
             if (request != null) {

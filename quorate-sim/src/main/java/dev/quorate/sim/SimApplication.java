@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.Bytes;
@@ -18,6 +19,9 @@ public interface SimApplication {
 
     /// See [dev.quorate.api.StateMachineFactory#versionOf].
     int versionOf(Bytes command);
+
+    /// Sets up the core of a process before its first step.
+    default void configure(NodeCore core) {}
 
     /// A process has started, with this saved state of group 0.
     void started(NodeId node, MetadataView view);

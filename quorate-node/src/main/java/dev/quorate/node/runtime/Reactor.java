@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ public final class Reactor implements RequestQueue {
     private volatile boolean stopping;
     private volatile long stopAtNanos;
     private volatile boolean ended;
+    private volatile @Nullable CoordinatorListener coordinated;
     private volatile List<GroupStatus> groups = List.of();
     private volatile long clockCorrectionMicros;
     private volatile ClusterLoad load = ClusterLoad.UNKNOWN;
@@ -127,6 +129,11 @@ public final class Reactor implements RequestQueue {
         parts.mailbox().post(new NodeInput.Cancel(requestId));
     }
 
+    /// Sets the receiver of the transaction coordinator's effects, before its first input.
+    public void coordinateFor(CoordinatorListener listener) {
+        coordinated = listener;
+    }
+
     /// Status of this node's replicas; at most a second old. Any thread.
     public List<GroupStatus> groups() {
         return groups;
@@ -185,8 +192,7 @@ public final class Reactor implements RequestQueue {
 
     /// @return longest time until the next turn, see [TurnThread]
     private long turnOrEnd() {
-        boolean isIdle = pending.isEmpty() && !parts.outbox().hasBacklog();
-        if (stopping && (isIdle || System.nanoTime() - stopAtNanos >= 0)) {
+        if (stopping && (isIdle() || System.nanoTime() - stopAtNanos >= 0)) {
             abandon("the node has stopped");
             return TurnThread.END;
         }
@@ -200,7 +206,17 @@ public final class Reactor implements RequestQueue {
         }
     }
 
+    private boolean isIdle() {
+        CoordinatorListener listener = coordinated;
+        return pending.isEmpty()
+                && !parts.outbox().hasBacklog()
+                && (listener == null || listener.isIdle());
+    }
+
     private void abandon(String sentence) {
+        if (coordinated instanceof CoordinatorListener listener) {
+            listener.abandon(sentence);
+        }
         pending.values().forEach(request -> request.abandon(sentence));
         pending.clear();
         ended = true;
@@ -321,6 +337,7 @@ public final class Reactor implements RequestQueue {
             }
             case NodeEffect.LeaderChanged(var group, long term, var leader) ->
                     parts.view().leaderChanged(group, term, leader);
+            case NodeEffect.Transact(var step) -> Objects.requireNonNull(coordinated).accept(step);
             case NodeEffect.Dismissed(String why) -> parts.dismissed().accept(why);
             case NodeEffect.Traced(Trace trace) -> trace(trace);
         }

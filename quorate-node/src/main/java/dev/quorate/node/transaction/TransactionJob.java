@@ -1,8 +1,7 @@
 package dev.quorate.node.transaction;
 
-import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
-import dev.quorate.types.KeySlot;
+import dev.quorate.transaction.SlotQuery;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
@@ -52,6 +51,6 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the
     /// result.
     public static SlotBytes keptResultQuery(RequestId id, int slot) {
-        return new SlotBytes(slot, SessionKey.of(id, KeySlot.vshardOfSlot(slot)).encode());
+        return new SlotBytes(slot, new SlotQuery.KeptResult(LockedRun.nameOf(id, slot)).encode());
     }
 }

@@ -216,6 +216,8 @@ public final class Invariants {
                     NodeInput.QueryFailed _,
                     NodeInput.ShardCopied _,
                     NodeInput.Inspected _,
+                    NodeInput.LocksChanged _,
+                    NodeInput.Transact _,
                     NodeInput.LoadMeasured _,
                     NodeInput.SnapshotTaken _,
                     NodeInput.SnapshotFetched _,
@@ -325,6 +327,7 @@ public final class Invariants {
                     NodeEffect.DropMetadata _,
                     NodeEffect.MetadataApplied _,
                     NodeEffect.Dismissed _,
+                    NodeEffect.Transact _,
                     NodeEffect.LeaderChanged _ -> {}
         }
     }

@@ -7,11 +7,14 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +49,9 @@ final class SimMachines implements StateMachineFactory {
         requireSpace();
         StoredMachine machine = stored.computeIfAbsent(group, node.world().machines::create);
         StoredMachine running = machine.runBy(node.storage.build);
+        if (running instanceof TransactionalStateMachine able) {
+            return new OpenedForTransactions(group, running, able);
+        }
         return running instanceof ShardedStateMachine sharded
                 ? new OpenedShards(group, running, sharded)
                 : new Opened(group, running);
@@ -190,7 +196,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// The same with vShards that can move.
-    private final class OpenedShards extends Opened implements ShardedStateMachine {
+    private class OpenedShards extends Opened implements ShardedStateMachine {
         private final ShardedStateMachine sharded;
 
         OpenedShards(GroupId group, StoredMachine machine, ShardedStateMachine sharded) {
@@ -241,6 +247,33 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public Bytes removing(VShardId vshard) {
             return sharded.removing(vshard);
+        }
+    }
+
+    /// The same with transactions.
+    private final class OpenedForTransactions extends OpenedShards
+            implements TransactionalStateMachine {
+        private final TransactionalStateMachine able;
+
+        OpenedForTransactions(
+                GroupId group, StoredMachine machine, TransactionalStateMachine able) {
+            super(group, machine, able);
+            this.able = able;
+        }
+
+        @Override
+        public SlotSet slotsOf(Bytes command) {
+            return able.slotsOf(command);
+        }
+
+        @Override
+        public SlotSet slotsOfQuery(Bytes query) {
+            return able.slotsOfQuery(query);
+        }
+
+        @Override
+        public Bytes transacting(TransactionStep step) {
+            return able.transacting(step);
         }
     }
 }

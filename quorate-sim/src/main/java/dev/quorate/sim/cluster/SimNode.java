@@ -340,6 +340,9 @@ public final class SimNode implements SimNetwork.Endpoint {
             case NodeEffect.FetchSnapshot fetch -> fetcher.fetch(fetch);
             case NodeEffect.ReleaseSnapshot(GroupId group) -> storage.snapshots.release(group);
             case NodeEffect.DropFetched(GroupId group) -> storage.snapshots.dropFetched(group);
+            case NodeEffect.Transact _ -> {
+                // for the application
+            }
             case NodeEffect.Dismissed(String why) -> plan(0, () -> stopForever(why));
             case NodeEffect.LeaderChanged _,
                     NodeEffect.ConfigurationChanged _,

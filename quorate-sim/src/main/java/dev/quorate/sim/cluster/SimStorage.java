@@ -222,6 +222,9 @@ public final class SimStorage {
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
         // runs of applications are shorter
         core.compareStatesEvery(CHECK_INTERVAL.dividedBy(world.application == null ? 1 : 3));
+        if (world.application != null) {
+            world.application.configure(core);
+        }
         int spoken = build;
         core.commandVersions(command -> world.machines.versionOf(command, spoken));
         return core;

@@ -169,6 +169,8 @@ public final class SimTrace {
             case NodeInput.ShardCopied copied ->
                     copied.vshard().value() * 313L + copied.piece().hashCode();
             case NodeInput.LoadMeasured(var load) -> load.hashCode();
+            case NodeInput.LocksChanged change -> 601 + change.events().size();
+            case NodeInput.Transact _ -> 607;
             case NodeInput.Inspected inspected ->
                     CheckCodec.encode(inspected.response()).hashCode();
             case NodeInput.Wakeup() -> 79;
@@ -220,6 +222,7 @@ public final class SimTrace {
             case NodeEffect.LeaderChanged(var group, long term, var leader) ->
                     group.value() * 163 + term * 167 + (leader == null ? 0 : leader.value());
             case NodeEffect.Dismissed(var _) -> 263;
+            case NodeEffect.Transact _ -> 613;
             case NodeEffect.KeepMetadata(var now) -> hashOf(now, 269);
             case NodeEffect.OfferMetadata(var now) -> hashOf(now, 271);
             case NodeEffect.RestoreMetadata(var _, var meta) -> meta.index() * 277;

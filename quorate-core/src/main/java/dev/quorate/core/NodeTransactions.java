@@ -1,0 +1,272 @@
+package dev.quorate.core;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Outcome.Retry;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.transaction.CoordinatorEffect;
+import dev.quorate.transaction.CoordinatorInput;
+import dev.quorate.transaction.GrantMessage;
+import dev.quorate.transaction.TransactionCoordinator;
+import dev.quorate.transaction.TransactionEntry;
+import dev.quorate.transaction.TransactionLimits;
+import dev.quorate.transaction.TransactionPort;
+import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.transaction.TransactionStatus.Event;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import dev.quorate.wire.PeerMessage;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the coordinator of a node and the locks of its replicas with requests, peers and time.
+final class NodeTransactions implements TransactionPort {
+    private static final long TICK_NANOS = 10_000_000;
+    private static final Outcome NO_ROUTING =
+            new Outcome.Rejected(
+                    Code.NO_LEADER,
+                    Retry.LATER,
+                    /* leader= */ null,
+                    "this node has not loaded the cluster's groups yet");
+
+    /// What transactions use of the node.
+    record Parts(
+            Turn turn,
+            MetadataGroup metadata,
+            GroupDirectory directory,
+            Requests requests,
+            OwnAnswers answers,
+            RequestCheck check) {}
+
+    private final NodeConfig config;
+    private final Parts parts;
+    private final Turn turn;
+    private final TransactionCoordinator coordinator;
+    private final Map<Event, Long> counts = new EnumMap<>(Event.class);
+
+    // proposals and replies, which must not run in the middle of a step of a replica or of their
+    // sender
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+    private final LinkedHashSet<GroupLocks> changed = new LinkedHashSet<>();
+    private final Set<GroupLocks> watched = new LinkedHashSet<>();
+    private TransactionLimits limits = TransactionLimits.DEFAULT;
+    private long tickNanos;
+
+    NodeTransactions(NodeConfig config, RandomGenerator random, Parts parts) {
+        this.config = config;
+        this.parts = parts;
+        turn = parts.turn();
+        tickNanos = turn.now().nanos();
+        coordinator =
+                new TransactionCoordinator(
+                        config.self(),
+                        this,
+                        random,
+                        effect -> parts.turn().emit(new NodeEffect.Transact(effect)));
+    }
+
+    void limit(TransactionLimits next) {
+        limits = next;
+    }
+
+    void take(CoordinatorInput input) {
+        if (input instanceof CoordinatorInput.Begin begin && refusal() instanceof Outcome refusal) {
+            turn.emit(
+                    new NodeEffect.Transact(
+                            new CoordinatorEffect.Done(List.of(begin.job()), refusal)));
+        } else {
+            coordinator.take(input);
+        }
+    }
+
+    private @Nullable Outcome refusal() {
+        if (!hasRouting()) {
+            return NO_ROUTING;
+        }
+        int version = parts.metadata().view().version();
+        return version >= ClusterVersion.V4
+                ? null
+                : new Outcome.Rejected(
+                        Code.UNSUPPORTED,
+                        Retry.LATER,
+                        /* leader= */ null,
+                        "transactions need cluster version 4, and the cluster is at "
+                                + version
+                                + ": see `quorate upgrade`");
+    }
+
+    void locksChanged(GroupReplica group, NodeInput.LocksChanged change) {
+        GroupLocks locks = group.locks();
+        if (locks == null) {
+            locks = new GroupLocks(group, this, parts.requests());
+            group.locks(locks);
+        }
+        locks.changed(change);
+    }
+
+    void received(NodeId from, GrantMessage message) {
+        switch (message.kind()) {
+            case YIELD, PROBE -> coordinator.received(from, message);
+            case RUNNING, GONE -> {
+                GroupReplica group = parts.directory().hosted(message.grant().group());
+                if (group != null && group.locks() instanceof GroupLocks locks) {
+                    locks.replied(message);
+                }
+            }
+        }
+    }
+
+    /// The gate of a replica must look at its waiters in this turn.
+    void changed(GroupLocks locks) {
+        if (!locks.isIdle() && changed.add(locks)) {
+            watched.add(locks);
+        }
+    }
+
+    void touched(GroupReplica group) {
+        parts.directory().touched(group);
+    }
+
+    long nextDeadlineNanos() {
+        return watched.isEmpty() && coordinator.running() == 0
+                ? nanos() + NodeCore.FOREVER_NANOS
+                : tickNanos;
+    }
+
+    void wakeup() {
+        if (nanos() - tickNanos >= 0) {
+            tickNanos = nanos() + TICK_NANOS;
+            coordinator.tick();
+            List.copyOf(watched).forEach(GroupLocks::tick);
+            watched.removeIf(GroupLocks::isIdle);
+        }
+    }
+
+    /// Whether [#flush] has something to do.
+    boolean hasWork() {
+        return !deferred.isEmpty() || !changed.isEmpty();
+    }
+
+    void flush() {
+        do {
+            while (!deferred.isEmpty()) {
+                deferred.remove().run();
+            }
+            coordinator.flush();
+            while (deferred.isEmpty() && !changed.isEmpty()) {
+                changed.removeFirst().admit();
+            }
+        } while (hasWork());
+    }
+
+    TransactionStatus status() {
+        return new TransactionStatus(
+                coordinator.running(),
+                Collections.unmodifiableMap(new EnumMap<>(counts)),
+                watched.stream()
+                        .map(locks -> locks.describe(nanos()))
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
+    long silenceNanos() {
+        return config.timing().election().toNanos();
+    }
+
+    boolean hasRouting() {
+        return parts.metadata().founded();
+    }
+
+    @Override
+    public TransactionLimits limits() {
+        return limits;
+    }
+
+    @Override
+    public long nanos() {
+        return turn.now().nanos();
+    }
+
+    @Override
+    public long wallMicros() {
+        return turn.correctedMicros();
+    }
+
+    @Override
+    public GroupId ownerOf(VShardId vshard) {
+        // while the node has no routing table, propose() refuses requests to group 0
+        return Objects.requireNonNullElse(
+                parts.metadata().view().routing().groupOf(vshard), GroupId.METADATA);
+    }
+
+    /// Only a replica knows for certain that there is no leader.
+    @Override
+    public boolean hasLeader(GroupId group) {
+        GroupReplica here = parts.directory().hosted(group);
+        return here == null || here.leader() != null;
+    }
+
+    @Override
+    public boolean isRemoved(GroupId group) {
+        return parts.directory().wasRemoved(group);
+    }
+
+    @Override
+    public Outcome.@Nullable Rejected refusalOf(Bytes command) {
+        return parts.check().refusalOfCommand(command, parts.metadata().view().version());
+    }
+
+    @Override
+    public void propose(
+            GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered) {
+        if (group.equals(GroupId.METADATA)) {
+            deferred.add(() -> answered.accept(NO_ROUTING));
+            return;
+        }
+        long id =
+                parts.answers()
+                        .expect(outcome -> deferred.add(() -> answered.accept(checked(outcome))));
+        Request.Content content =
+                new Request.Content(
+                        group,
+                        Request.Kind.SESSION_WRITE,
+                        ReadLevel.LINEARIZABLE,
+                        entry.encode(),
+                        NodeInput.Reach.FORWARD,
+                        nanos() + timeoutNanos);
+        deferred.add(() -> parts.requests().accept(null, id, content));
+    }
+
+    /// An entry that a machine had applied before it was reopened has no result.
+    private static Outcome checked(Outcome outcome) {
+        return outcome instanceof Outcome.Applied applied && applied.result().isEmpty()
+                ? new Outcome.Unknown(applied.group() + " has lost the reply")
+                : outcome;
+    }
+
+    @Override
+    public void send(NodeId to, GrantMessage message) {
+        if (to.equals(config.self())) {
+            deferred.add(() -> received(to, message));
+        } else {
+            turn.emit(new NodeEffect.Send(to, new PeerMessage.AboutGrant(message)));
+        }
+    }
+
+    @Override
+    public void count(Event event, int times) {
+        counts.merge(event, (long) times, Long::sum);
+    }
+}

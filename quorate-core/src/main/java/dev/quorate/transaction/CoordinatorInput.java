@@ -1,0 +1,57 @@
+package dev.quorate.transaction;
+
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.SlotSet;
+import java.util.List;
+
+/// What the code that runs bodies tells the [TransactionCoordinator]. Inputs of a run that has
+/// ended are ignored.
+public sealed interface CoordinatorInput {
+    /// A new transaction. Ends with a [CoordinatorEffect.Done].
+    ///
+    /// @param job rises with each transaction
+    /// @param family transactions of one family may share an attempt; [#ALONE] for none
+    /// @param readMillis see [Attempt#readMillis()]
+    record Begin(
+            long job,
+            int family,
+            int readMillis,
+            int firstSlot,
+            SlotSet slots,
+            List<SlotBytes> firstReads,
+            long deadlineNanos)
+            implements CoordinatorInput {
+        /// The family of transactions that share nothing.
+        public static final int ALONE = 0;
+    }
+
+    /// Its caller does not wait any more.
+    record Cancel(long job) implements CoordinatorInput {}
+
+    /// An input of a run.
+    sealed interface OfRun extends CoordinatorInput {
+        /// Number of the run.
+        long run();
+    }
+
+    /// The body of a job needs more slots. Answered by `Resume` or `Discard`.
+    record Extend(long run, long job, SlotSet slots, List<SlotBytes> reads) implements OfRun {}
+
+    /// A body applies a command before the commit. Answered by `Resume` or `Discard`.
+    record WriteAhead(long run, int slot, Bytes command, Bytes cleanUp) implements OfRun {}
+
+    /// The first `count` bodies have run; the others wait for another attempt.
+    ///
+    /// @param timeMicros the latest log time that they have used
+    record Ran(long run, int count, List<SlotBytes> writes, List<Result> results, long timeMicros)
+            implements OfRun {}
+
+    /// The run cannot continue.
+    ///
+    /// @param divides whether each of its jobs must run alone next time
+    record Failed(long run, String why, boolean divides) implements OfRun {}
+
+    /// The result of a request id, kept under the lock of this slot.
+    record Result(int slot, Remembered row) {}
+}

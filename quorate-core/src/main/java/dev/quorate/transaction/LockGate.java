@@ -1,0 +1,203 @@
+package dev.quorate.transaction;
+
+import dev.quorate.transaction.TransactionEntry.Commit;
+import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionEntry.Lock;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Holds requests back on a leader until their slots are free as of the end of its log, so that
+/// they are appended directly behind the releasing entry. Writes to one slot go first; the others
+/// go by age, and none overtakes an older one that shares a slot.
+///
+/// It serves only progress: locks are checked again at apply (rule R26). One instance per term.
+///
+/// @param <T> requests, compared by identity
+public final class LockGate<T> {
+    /// What a request waits for.
+    ///
+    /// @param lock the request, if it asks for a grant
+    /// @param moving the vShard, if the request freezes it or gives it away: it also waits for open
+    ///   commits (rule R32)
+    public record Need(SlotSet slots, Age age, @Nullable Lock lock, @Nullable VShardId moving) {
+        boolean goesFirst() {
+            return lock == null && slots.size() == 1;
+        }
+    }
+
+    /// Receives the decisions of [#admit].
+    public interface Listener<T> {
+        /// Appends a request, and calls [LockGate#appended] if it is a step of a transaction.
+        void append(T request);
+
+        /// A request waits for this grant.
+        ///
+        /// @param shouldYield whether the holder is not older than the request
+        void blocks(Grant grant, boolean shouldYield);
+    }
+
+    private record Waiter<T>(T request, Need need, long arrival, long sinceNanos) {}
+
+    private record Appended(long index, TransactionEntry entry) {}
+
+    private final LockTable table;
+
+    // entries that are not applied yet, the grants that they will create, and those that they will
+    // end
+    private final ArrayDeque<Appended> unapplied = new ArrayDeque<>();
+    private final SlotIndex<Lock> locking = new SlotIndex<>(Lock::slots);
+    private final Set<Long> ending = new HashSet<>();
+
+    private final Map<T, Waiter<T>> waiters = new LinkedHashMap<>();
+    private final TreeMap<Integer, Set<T>> writes = new TreeMap<>();
+    private final TreeSet<Waiter<T>> byAge =
+            new TreeSet<>(
+                    Comparator.<Waiter<T>, Age>comparing(waiter -> waiter.need().age())
+                            .thenComparingLong(Waiter::arrival));
+    private long arrivals;
+
+    /// Creates a gate before a table of applied locks.
+    public LockGate(LockTable table) {
+        this.table = table;
+    }
+
+    /// Queues a request for the next [#admit].
+    public void enter(T request, Need need, long nowNanos) {
+        Waiter<T> waiter = new Waiter<>(request, need, arrivals++, nowNanos);
+        waiters.put(request, waiter);
+        if (need.goesFirst()) {
+            writes.computeIfAbsent(need.slots().first(), _ -> new LinkedHashSet<>()).add(request);
+        } else {
+            byAge.add(waiter);
+        }
+    }
+
+    /// Removes a request, if it waits.
+    public void leave(T request) {
+        Waiter<T> waiter = waiters.remove(request);
+        if (waiter != null && !byAge.remove(waiter)) {
+            writes.computeIfPresent(
+                    waiter.need().slots().first(),
+                    (_, queue) -> queue.remove(request) && queue.isEmpty() ? null : queue);
+        }
+    }
+
+    /// The waiting requests, in the order of their arrival.
+    public Set<T> waiting() {
+        return waiters.keySet();
+    }
+
+    /// Whether a step of a move waits.
+    public boolean holdsBackMove() {
+        return byAge.stream().anyMatch(waiter -> waiter.need().moving() != null);
+    }
+
+    /// A step of a transaction is now the last entry of the log.
+    public void appended(long index, TransactionEntry entry) {
+        unapplied.add(new Appended(index, entry));
+        if (entry instanceof Lock lock) {
+            locking.add(lock);
+        }
+        for (Finish part : partsOf(entry)) {
+            if (table.find(part.grant()) != null) {
+                ending.add(part.grant().index());
+            }
+        }
+    }
+
+    /// The table includes the entries up to this index.
+    ///
+    /// @return whether steps of transactions were among the new ones
+    public boolean applied(long index) {
+        int before = unapplied.size();
+        while (!unapplied.isEmpty() && unapplied.getFirst().index() <= index) {
+            TransactionEntry entry = unapplied.removeFirst().entry();
+            if (entry instanceof Lock lock) {
+                locking.remove(lock);
+            }
+            partsOf(entry).forEach(part -> ending.remove(part.grant().index()));
+        }
+        return unapplied.size() < before;
+    }
+
+    private static List<Finish> partsOf(TransactionEntry entry) {
+        if (entry instanceof Commit commit) {
+            return commit.parts();
+        }
+        return entry instanceof Finish finish ? List.of(finish) : List.of();
+    }
+
+    /// Appends the requests that need not wait any more.
+    public void admit(Listener<T> listener) {
+        for (Set<T> queue : List.copyOf(writes.values())) {
+            if (isFree(
+                    Objects.requireNonNull(waiters.get(queue.iterator().next())).need(),
+                    listener)) {
+                List.copyOf(queue).forEach(request -> pass(request, listener));
+            }
+        }
+        SlotSet wanted = SlotSet.NONE;
+        for (Waiter<T> waiter : List.copyOf(byAge)) {
+            Need need = waiter.need();
+            boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
+            if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
+                pass(waiter.request(), listener);
+            } else {
+                wanted = wanted.union(need.slots());
+            }
+        }
+    }
+
+    private void pass(T request, Listener<T> listener) {
+        leave(request);
+        listener.append(request);
+    }
+
+    private boolean isFree(Need need, Listener<T> listener) {
+        boolean isFree = locking.holders(need.slots()).isEmpty();
+        for (Grant grant : table.holders(need.slots())) {
+            if (!ending.contains(grant.index())) {
+                isFree = false;
+                listener.blocks(
+                        grant,
+                        !need.goesFirst() && need.age().compareTo(grant.attempt().age()) <= 0);
+            }
+        }
+        return isFree && (need.moving() == null || !isHome(need.moving()));
+    }
+
+    private boolean isHome(VShardId vshard) {
+        return table.isHome(vshard)
+                || unapplied.stream()
+                        .anyMatch(next ->
+                                next.entry() instanceof Commit commit
+                                        && commit.attempt().home().equals(vshard));
+    }
+
+    /// The requests that have waited longest.
+    public List<TransactionStatus.Waiter> describe(long nowNanos) {
+        return waiters.values().stream()
+                .limit(TransactionStatus.LISTED_MAX)
+                .map(waiter ->
+                        new TransactionStatus.Waiter(
+                                waiter.need().slots(),
+                                waiter.need().lock() == null
+                                        ? null
+                                        : waiter.need().lock().attempt(),
+                                waiter.need().moving() != null,
+                                nowNanos - waiter.sinceNanos()))
+                .toList();
+    }
+}

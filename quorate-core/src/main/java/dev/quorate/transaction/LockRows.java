@@ -1,0 +1,72 @@
+package dev.quorate.transaction;
+
+import dev.quorate.api.LockedSlots;
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.transaction.TransactionEntry.Commit;
+import dev.quorate.transaction.TransactionEntry.Stage;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.SlotSet;
+
+/// The rows in which a state machine keeps a [LockTable], in one durable unit with its data (rule
+/// R3).
+public final class LockRows {
+    private static final int GRANT = LockedSlots.ROW_PREFIX.at(1);
+    private static final int COMMIT = 2;
+    private static final int STAGE = 3;
+
+    /// Shorter than the names of all other kept rows.
+    private static final int NAME_BYTES_MAX = 14;
+
+    private LockRows() {}
+
+    /// Whether a kept row is one of these.
+    public static boolean isOne(Bytes name) {
+        return name.length() <= NAME_BYTES_MAX && TransactionEntry.isOne(name);
+    }
+
+    private static BytesWriter name(int kind, long number) {
+        return new BytesWriter().u8(TransactionEntry.FORMAT).u8(kind).i64(number);
+    }
+
+    /// The name of a grant's row.
+    public static Bytes nameOf(Grant grant) {
+        return name(GRANT, grant.index()).finish();
+    }
+
+    /// The name of a stage's row.
+    public static Bytes nameOf(Stage stage) {
+        return name(STAGE, stage.grant().index()).i32(stage.number()).finish();
+    }
+
+    /// The name of an open commit's row.
+    public static Bytes nameOf(Commit commit) {
+        return name(COMMIT, commit.attempt().id()).finish();
+    }
+
+    /// The row of a grant. It begins with what [LockedSlots] reads.
+    public static Remembered of(Grant grant) {
+        BytesWriter out = grant.slots().writeTo(new BytesWriter()).i64(grant.stampMicros());
+        return new Remembered(
+                nameOf(grant), grant.attempt().writeTo(out).i32(grant.number()).finish());
+    }
+
+    static LockEvent decode(Remembered row) {
+        if (row.name().at(1) == GRANT) {
+            BytesReader in = new BytesReader(row.result());
+            SlotSet slots = SlotSet.read(in);
+            return new LockEvent.Granted(
+                    new Grant(
+                            row.name().asBuffer().getLong(2),
+                            in.i64(),
+                            Attempt.read(in),
+                            in.i32(),
+                            slots));
+        }
+        TransactionEntry entry = TransactionEntry.decode(row.result());
+        return entry instanceof Stage stage
+                ? new LockEvent.Staged(stage)
+                : new LockEvent.Opened((Commit) entry);
+    }
+}

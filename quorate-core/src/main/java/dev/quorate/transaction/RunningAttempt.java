@@ -1,0 +1,499 @@
+package dev.quorate.transaction;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Outcome.Retry;
+import dev.quorate.transaction.CoordinatorEffect.Held;
+import dev.quorate.transaction.CoordinatorInput.Begin;
+import dev.quorate.transaction.CoordinatorInput.Extend;
+import dev.quorate.transaction.CoordinatorInput.Failed;
+import dev.quorate.transaction.CoordinatorInput.Ran;
+import dev.quorate.transaction.CoordinatorInput.WriteAhead;
+import dev.quorate.transaction.TransactionAnswer.Verdict;
+import dev.quorate.transaction.TransactionEntry.Commit;
+import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionEntry.Lock;
+import dev.quorate.transaction.TransactionEntry.Stage;
+import dev.quorate.transaction.TransactionStatus.Event;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinator's side of one attempt: locks, lets the bodies run, and commits.
+final class RunningAttempt {
+    private static final long PAUSE_NANOS_MAX = 100_000_000;
+    private static final int READ_MILLIS_MAX = 60_000;
+
+    private enum Phase {
+        /// It lacks a grant, and so returns others for older requests.
+        LOCKING,
+        /// Bodies run, or their writes are staged.
+        RUNNING,
+        /// The commit is sent: only the home can tell the outcome.
+        COMMITTING,
+        ENDED
+    }
+
+    private final TransactionCoordinator coordinator;
+    private final TransactionPort port;
+    private final Attempt attempt;
+    private final List<PendingTransaction> jobs;
+    private final SlotSet claim;
+    private final long endNanos;
+    private final AttemptGrants grants = new AttemptGrants();
+    private Phase phase = Phase.LOCKING;
+    private SlotSet wanted = SlotSet.NONE;
+    private List<SlotBytes> laterReads = List.of();
+
+    // the run whose results count, 0 for none; and the last grant that it knows
+    private long run;
+    private int lastShown;
+    private int unconfirmed;
+    private @Nullable Runnable retry;
+    private long retryNanos;
+
+    /// @param endNanos until when it may send its commit
+    RunningAttempt(
+            TransactionCoordinator coordinator,
+            TransactionPort port,
+            Attempt attempt,
+            AttemptQueue.Batch batch,
+            long endNanos) {
+        this.coordinator = coordinator;
+        this.port = port;
+        this.attempt = attempt;
+        this.endNanos = endNanos;
+        jobs = batch.jobs;
+        claim = batch.claim;
+        retryNanos = port.nanos();
+        for (PendingTransaction job : jobs) {
+            wanted = wanted.union(job.slots);
+            retryNanos = job.notBeforeNanos - retryNanos > 0 ? job.notBeforeNanos : retryNanos;
+        }
+    }
+
+    long id() {
+        return attempt.id();
+    }
+
+    SlotSet claim() {
+        return claim;
+    }
+
+    void start() {
+        retry =
+                () -> {
+                    request(coordinator.queue().stalledAmong(wanted));
+                    advance();
+                };
+        retryIfDue();
+    }
+
+    /// Adds a transaction, if no body has run yet and its slots are covered.
+    boolean join(PendingTransaction job) {
+        return run == 0
+                && jobs.size() < port.limits().batchMax()
+                && job.sharesWith(jobs.getFirst())
+                && (attempt.writes() || !job.writes())
+                && wanted.containsAll(job.slots)
+                && jobs.add(job);
+    }
+
+    // ---- locking ----
+
+    /// When all requests are granted: requests what is missing, or lets the bodies run.
+    private void advance() {
+        if (grants.isComplete()) {
+            request(wanted.minus(grants.covered()));
+        }
+        if (!grants.isComplete()) {
+            return;
+        }
+        phase = Phase.RUNNING;
+        if (run == 0) {
+            run = coordinator.newRun(this);
+            coordinator.emit(
+                    new CoordinatorEffect.Run(
+                            run,
+                            jobs.stream().map(PendingTransaction::id).toList(),
+                            grants.after(0)));
+        } else {
+            coordinator.emit(new CoordinatorEffect.Resume(run, grants.after(lastShown)));
+        }
+        lastShown = grants.lastNumber();
+    }
+
+    private void request(SlotSet missing) {
+        long timeoutNanos = port.limits().timeoutNanos(port.nanos() - jobs.getFirst().sinceNanos);
+        missing.byGroup(port::ownerOf)
+                .forEach((group, slots) -> {
+                    List<SlotBytes> reads = readsOf(slots);
+                    Lock lock =
+                            new Lock(
+                                    attempt,
+                                    grants.request(slots),
+                                    slots,
+                                    reads.stream().map(SlotBytes::content).toList());
+                    port.propose(
+                            group, lock, timeoutNanos, outcome -> locked(lock, reads, outcome));
+                });
+    }
+
+    private List<SlotBytes> readsOf(SlotSet slots) {
+        Set<SlotBytes> reads = new LinkedHashSet<>();
+        int room = port.limits().firstReadBytesMax();
+        for (int i = 0; i <= jobs.size(); i++) {
+            for (SlotBytes read : i < jobs.size() ? jobs.get(i).begin.firstReads() : laterReads) {
+                if (read.content().length() < room
+                        && slots.contains(read.slot())
+                        && reads.add(read)) {
+                    room -= read.content().length() + Integer.BYTES;
+                }
+            }
+        }
+        return List.copyOf(reads);
+    }
+
+    private void locked(Lock lock, List<SlotBytes> reads, Outcome outcome) {
+        boolean isWanted = phase != Phase.ENDED && grants.isRequested(lock.number());
+        if (outcome instanceof Outcome.Applied applied) {
+            TransactionAnswer answer = TransactionAnswer.decode(applied.result());
+            GrantId id = new GrantId(applied.group(), answer.index(), attempt.id(), lock.number());
+            coordinator.granted(lock.slots(), answer.stampMicros());
+            if (!isWanted) {
+                coordinator.release(id);
+                return;
+            }
+            grants.granted(
+                    new Held(id, lock.slots(), answer.stampMicros(), reads, answer.values()));
+            if (answer.stampMicros() > attempt.limitMicros() - port.limits().graceNanos() / 2_000) {
+                retryLater("the log time of " + id.group() + " is ahead of this node's clock");
+            } else {
+                advance();
+            }
+        } else if (isWanted && !failsForGood(outcome)) {
+            // its other grants are returned, so that the outage of one group does not spread
+            coordinator.queue().stall(lock.slots());
+            retryLater(sentenceOf(outcome));
+        }
+    }
+
+    /// Whether the attempt needs a grant; if not, it will never name it in a commit.
+    boolean mayUse(GrantId grant) {
+        return grants.mayUse(grant);
+    }
+
+    /// An older request waits for a grant that the attempt [may use][#mayUse].
+    void askedToYield(GrantId grant) {
+        if (phase != Phase.LOCKING) {
+            return;
+        }
+        port.count(Event.YIELD, 1);
+        if (grants.hasStages()) {
+            retryLater("older transactions use its keys");
+            return;
+        }
+        SlotSet before = grants.covered();
+        grants.giveUp(grant.number());
+        coordinator.release(grant);
+        discardRun();
+        request(before.minus(grants.covered()));
+    }
+
+    private void discardRun() {
+        if (run != 0) {
+            coordinator.discard(run);
+            run = 0;
+        }
+    }
+
+    // ---- running ----
+
+    void take(CoordinatorInput.OfRun input) {
+        switch (input) {
+            case Extend more -> {
+                jobs.stream()
+                        .filter(job -> job.id() == more.job())
+                        .forEach(job -> job.slots = job.slots.union(more.slots()));
+                wanted = wanted.union(more.slots());
+                laterReads = more.reads();
+                phase = Phase.LOCKING;
+                advance();
+            }
+            case WriteAhead write -> {
+                if (mayPropose(write.command()) && mayPropose(write.cleanUp())) {
+                    stage(
+                            List.of(
+                                            grants.nextStage(
+                                                    grants.grantOf(write.slot()),
+                                                    write.command(),
+                                                    write.cleanUp(),
+                                                    Bytes.EMPTY))
+                                    .iterator(),
+                            this::advance);
+                }
+            }
+            case Ran ran -> ran(ran);
+            case Failed failed -> {
+                if (failed.divides()) {
+                    divide(failed.why());
+                } else {
+                    grantLost(failed.why());
+                }
+            }
+        }
+    }
+
+    private void ran(Ran ran) {
+        while (jobs.size() > ran.count()) {
+            coordinator.queue().add(jobs.removeLast());
+        }
+        if (!attempt.writes()) {
+            confirmReads();
+            return;
+        }
+        long bytes = 0;
+        for (SlotBytes write : ran.writes()) {
+            if (!mayPropose(write.content())) {
+                return;
+            }
+            bytes += write.content().length();
+        }
+        for (CoordinatorInput.Result result : ran.results()) {
+            bytes += result.row().result().length();
+        }
+        if (bytes > port.limits().writeBytesMax()) {
+            reject(
+                    new Outcome.Rejected(
+                            Code.INVALID,
+                            Retry.NEVER,
+                            /* leader= */ null,
+                            "the transaction writes %d bytes, and the maximum is %d; nothing was written. Divide it"
+                                    .formatted(bytes, port.limits().writeBytesMax())));
+            return;
+        }
+        AttemptGrants.Plan plan = grants.plan(attempt, ran, port.limits().commitBytesMax());
+        stage(plan.stages().iterator(), () -> commit(plan.commit()));
+    }
+
+    /// Ends the attempt if not every node could apply a command.
+    private boolean mayPropose(Bytes command) {
+        Outcome.Rejected refusal = command.isEmpty() ? null : port.refusalOf(command);
+        if (refusal != null) {
+            reject(refusal);
+        }
+        return refusal == null;
+    }
+
+    private void stage(Iterator<Stage> stages, Runnable then) {
+        if (!stages.hasNext()) {
+            then.run();
+            return;
+        }
+        Stage next = stages.next();
+        send(
+                next.grant()::group,
+                next,
+                port.nanos(),
+                applied -> {
+                    if (TransactionAnswer.verdictOf(applied) == Verdict.DONE) {
+                        grants.used(applied.stampMicros());
+                        stage(stages, then);
+                    } else {
+                        grantLost(applied.group() + " has ended its lock");
+                    }
+                });
+    }
+
+    // ---- ending ----
+
+    /// What was read is one state only if no group has ended its grant early (rule R31).
+    private void confirmReads() {
+        List<Held> all = grants.after(0);
+        unconfirmed = all.size();
+        for (Held grant : all) {
+            send(
+                    grant.id()::group,
+                    new Finish(grant.id()),
+                    port.nanos(),
+                    applied -> {
+                        if (TransactionAnswer.verdictOf(applied) != Verdict.DONE) {
+                            grantLost("it has read for longer than writers wait");
+                        } else if (--unconfirmed == 0) {
+                            succeed();
+                        }
+                    });
+        }
+    }
+
+    private void commit(Commit commit) {
+        if (!port.hasLeader(port.ownerOf(attempt.home()))) {
+            retryLater("no leader is known for " + port.ownerOf(attempt.home()));
+            return;
+        }
+        phase = Phase.COMMITTING;
+        send(
+                () -> port.ownerOf(attempt.home()),
+                commit,
+                port.nanos(),
+                applied -> {
+                    Verdict verdict = TransactionAnswer.verdictOf(applied);
+                    if (verdict == Verdict.COMMITTED) {
+                        succeed();
+                    } else if (verdict == Verdict.ABORTED) {
+                        retryLater("a leader took this node for failed, and aborted it");
+                    } else {
+                        endInDoubt(applied.group() + " does not keep its decision any more");
+                    }
+                });
+    }
+
+    /// Sends an entry until it is applied or the attempt ends.
+    private void send(
+            Supplier<GroupId> group,
+            TransactionEntry entry,
+            long sinceNanos,
+            Consumer<Outcome.Applied> then) {
+        port.propose(
+                group.get(),
+                entry,
+                port.limits().timeoutNanos(port.nanos() - sinceNanos),
+                outcome -> {
+                    if (phase == Phase.ENDED) {
+                        return;
+                    }
+                    if (outcome instanceof Outcome.Applied applied) {
+                        then.accept(applied);
+                    } else if (!attempt.writes()) {
+                        retryLater(sentenceOf(outcome));
+                    } else if (phase == Phase.COMMITTING || !failsForGood(outcome)) {
+                        jobs.forEach(job -> job.obstacle = sentenceOf(outcome));
+                        retry = () -> send(group, entry, sinceNanos, then);
+                    }
+                });
+    }
+
+    private boolean failsForGood(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected refusal && refusal.retry() == Retry.NEVER) {
+            reject(refusal);
+            return true;
+        }
+        return false;
+    }
+
+    private static String sentenceOf(Outcome failure) {
+        return failure instanceof Outcome.Rejected refusal
+                ? refusal.sentence()
+                : ((Outcome.Unknown) failure).sentence();
+    }
+
+    private void succeed() {
+        end(/* hasCommitted= */ true);
+        coordinator.done(jobs, null);
+    }
+
+    /// Leaves the grants to their leaders. Only transactions without writes may run again (rule
+    /// R31).
+    private void endInDoubt(String why) {
+        end(/* hasCommitted= */ true);
+        for (PendingTransaction job : jobs) {
+            if (job.writes()) {
+                coordinator.done(
+                        List.of(job),
+                        new Outcome.Unknown(
+                                "the transaction is committed whole or not at all, but which is not"
+                                        + " known: "
+                                        + why));
+            } else {
+                coordinator.queue().add(job);
+            }
+        }
+    }
+
+    /// A transaction must not fail because of another one in its batch.
+    private void reject(Outcome.Rejected refusal) {
+        if (jobs.size() > 1) {
+            divide(refusal.sentence());
+        } else {
+            end(/* hasCommitted= */ false);
+            coordinator.done(jobs, refusal);
+        }
+    }
+
+    private void divide(String why) {
+        jobs.forEach(job -> job.family = Begin.ALONE);
+        retryLater(why);
+    }
+
+    private void grantLost(String why) {
+        jobs.forEach(job -> job.readMillis = Math.min(2 * job.readMillis, READ_MILLIS_MAX));
+        retryLater(why);
+    }
+
+    /// Gives up an attempt that certainly has no effect.
+    private void retryLater(String why) {
+        end(/* hasCommitted= */ false);
+        port.count(Event.RETRY, 1);
+        long now = port.nanos();
+        for (PendingTransaction job : jobs) {
+            job.obstacle = why;
+            job.notBeforeNanos = now + Math.clamp((now - job.sinceNanos) / 8, 1, PAUSE_NANOS_MAX);
+            coordinator.queue().add(job);
+        }
+    }
+
+    /// @param hasCommitted whether it has, or may have
+    private void end(boolean hasCommitted) {
+        phase = Phase.ENDED;
+        retry = null;
+        discardRun();
+        if (!hasCommitted) {
+            grants.after(0).forEach(grant -> coordinator.release(grant.id()));
+        }
+        coordinator.ended(this, hasCommitted);
+    }
+
+    /// Checks deadlines, and retries.
+    void tick() {
+        long now = port.nanos();
+        if (phase == Phase.COMMITTING) {
+            if (now - endNanos >= port.limits().graceNanos()) {
+                endInDoubt(
+                        port.ownerOf(attempt.home())
+                                + " has not answered in time; see `quorate health`");
+            }
+        } else if (run == 0) {
+            List<PendingTransaction> late = jobs.stream().filter(job -> job.isLate(now)).toList();
+            jobs.removeAll(late);
+            coordinator.timedOut(late);
+            if (jobs.isEmpty()) {
+                end(/* hasCommitted= */ false);
+            } else if (now - endNanos >= 0) {
+                retryLater(jobs.getFirst().obstacle);
+            }
+        } else if (now - endNanos >= 0
+                || jobs.stream().anyMatch(job -> job.isLate(now - port.limits().graceNanos()))) {
+            // the writes of a run cannot be separated, so one late job does not end it at once
+            divide(
+                    phase == Phase.LOCKING || retry != null
+                            ? jobs.getFirst().obstacle
+                            : "its body and its writes have taken too long");
+        }
+        retryIfDue();
+    }
+
+    private void retryIfDue() {
+        Runnable due = retry;
+        if (due != null && port.nanos() - retryNanos >= 0) {
+            retry = null;
+            due.run();
+        }
+    }
+}

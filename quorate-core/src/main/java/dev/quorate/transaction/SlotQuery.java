@@ -1,0 +1,112 @@
+package dev.quorate.transaction;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.SlotSet;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A query of a transaction, which the lane answers with a [TransactionAnswer]. Needs cluster
+/// version 4.
+public sealed interface SlotQuery {
+    /// Begins each of them. Applications choose their queries freely, so one byte would not
+    /// identify it.
+    Bytes PREFIX = new BytesWriter().u8(0xFC).text("dev.quorate.tx/1").finish();
+
+    /// Reads locked slots. Any replica that has the grant has their current state.
+    record UnderGrant(GrantId grant, List<Bytes> queries) implements SlotQuery {}
+
+    /// First round of a read without locks.
+    record Observe(SlotSet slots, List<Bytes> queries) implements SlotQuery {}
+
+    /// Second round: whether the slots are still owned, unchanged and free of write grants.
+    record Confirm(List<Observation> observations) implements SlotQuery {}
+
+    /// One of the queries under a grant: the result of a request id. Its verdict is `DONE` with the
+    /// result, `LOST` for none, and `OVER` if the id has expired.
+    record KeptResult(Bytes name) implements SlotQuery {}
+
+    /// What an [Observe] has found. Timers name no slots, so the queries are repeated if one was
+    /// due.
+    ///
+    /// @param hash of the replies
+    record Observation(
+            SlotSet slots, long index, long timerMicros, List<Bytes> queries, long hash) {
+        /// The observation of an answer.
+        public static Observation of(Observe asked, TransactionAnswer answer) {
+            int count = answer.timerMicros() == Long.MAX_VALUE ? 0 : answer.values().size();
+            return new Observation(
+                    asked.slots(),
+                    answer.index(),
+                    answer.timerMicros(),
+                    asked.queries().subList(0, count),
+                    hashOf(answer.values().subList(0, count)));
+        }
+
+        /// The hash of replies.
+        public static long hashOf(List<Bytes> values) {
+            long hash = 0;
+            for (Bytes value : values) {
+                hash = Hash64.of(hash, Hash64.of(value));
+            }
+            return hash;
+        }
+    }
+
+    /// Whether a query is one of these.
+    static boolean isOne(Bytes query) {
+        return query.length() > PREFIX.length()
+                && query.at(0) == PREFIX.at(0)
+                && query.asBuffer().limit(PREFIX.length()).equals(PREFIX.asBuffer());
+    }
+
+    /// Whether a query is an [UnderGrant].
+    static boolean isUnderGrant(Bytes query) {
+        return isOne(query) && query.at(PREFIX.length()) == 0;
+    }
+
+    /// Encodes the query.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
+        switch (this) {
+            case UnderGrant q -> q.grant.writeTo(out.u8(0)).list(q.queries);
+            case Observe q -> q.slots.writeTo(out.u8(1)).list(q.queries);
+            case Confirm q -> {
+                out.u8(2);
+                for (Observation one : q.observations) {
+                    one.slots
+                            .writeTo(out)
+                            .i64(one.index)
+                            .i64(one.timerMicros)
+                            .list(one.queries)
+                            .i64(one.hash);
+                }
+            }
+            case KeptResult q -> out.u8(3).bytes(q.name);
+        }
+        return out.finish();
+    }
+
+    /// Decodes a query for which [#isOne] is true.
+    static SlotQuery decode(Bytes query) {
+        BytesReader in = new BytesReader(query);
+        in.u8();
+        in.bytes();
+        return switch (in.below(4)) {
+            case 0 -> new UnderGrant(GrantId.read(in), in.list());
+            case 1 -> new Observe(SlotSet.read(in), in.list());
+            case 2 -> {
+                List<Observation> all = new ArrayList<>();
+                while (in.hasMore()) {
+                    all.add(
+                            new Observation(
+                                    SlotSet.read(in), in.i64(), in.i64(), in.list(), in.i64()));
+                }
+                yield new Confirm(all);
+            }
+            default -> new KeptResult(in.bytes());
+        };
+    }
+}

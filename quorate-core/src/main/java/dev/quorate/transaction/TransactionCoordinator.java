@@ -1,0 +1,207 @@
+package dev.quorate.transaction;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.transaction.CoordinatorInput.Begin;
+import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionStatus.Event;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Coordinates the transactions of one node's clients. It stores nothing: after a crash the leaders
+/// of the groups end its attempts. Not thread-safe.
+public final class TransactionCoordinator {
+    private static final int GIVEN_UP_MAX = 4096;
+
+    private final NodeId self;
+    private final TransactionPort port;
+    private final RandomGenerator random;
+    private final Consumer<CoordinatorEffect> effects;
+    private final AttemptQueue queue = new AttemptQueue();
+    private final Map<Long, PendingTransaction> jobs = new HashMap<>();
+    private final Map<Long, RunningAttempt> attempts = new LinkedHashMap<>();
+    private final Map<Long, RunningAttempt> runs = new HashMap<>();
+
+    /// The last attempts that have ended without effect: their grants end without asking the home,
+    /// which may be down.
+    private final LinkedHashSet<Long> givenUp = new LinkedHashSet<>();
+
+    private long lastRun;
+    private long seenMicros;
+
+    /// Creates a coordinator without transactions.
+    public TransactionCoordinator(
+            NodeId self,
+            TransactionPort port,
+            RandomGenerator random,
+            Consumer<CoordinatorEffect> effects) {
+        this.self = self;
+        this.port = port;
+        this.random = random;
+        this.effects = effects;
+    }
+
+    /// The number of transactions that have not ended.
+    public int running() {
+        return jobs.size();
+    }
+
+    /// Takes an input. New attempts begin at [#flush].
+    public void take(CoordinatorInput input) {
+        switch (input) {
+            case Begin begin -> begin(begin);
+            case CoordinatorInput.Cancel(long id) -> {
+                PendingTransaction job = jobs.get(id);
+                if (job != null) {
+                    job.deadlineNanos = port.nanos();
+                }
+            }
+            case CoordinatorInput.OfRun step -> {
+                RunningAttempt attempt = runs.get(step.run());
+                if (attempt != null) {
+                    attempt.take(step);
+                }
+            }
+        }
+    }
+
+    private void begin(Begin begin) {
+        PendingTransaction job =
+                new PendingTransaction(begin, new Age(seenMicros, random.nextLong()), port.nanos());
+        jobs.put(job.id(), job);
+        begin.slots()
+                .byGroup(port::ownerOf)
+                .forEach((group, slots) -> {
+                    if (!port.hasLeader(group)) {
+                        queue.stall(slots);
+                        job.obstacle = "no leader is known for " + group;
+                    }
+                });
+        queue.offer(job);
+    }
+
+    /// Takes a leader's request to yield, or its probe.
+    public void received(NodeId from, GrantMessage message) {
+        GrantId grant = message.grant();
+        RunningAttempt attempt = attempts.get(grant.attempt());
+        if (attempt == null ? givenUp.contains(grant.attempt()) : !attempt.mayUse(grant)) {
+            release(grant);
+        } else if (message.kind() == GrantMessage.Kind.PROBE) {
+            port.send(
+                    from,
+                    new GrantMessage(
+                            attempt == null ? GrantMessage.Kind.GONE : GrantMessage.Kind.RUNNING,
+                            grant));
+        } else if (attempt != null) {
+            attempt.askedToYield(grant);
+        }
+    }
+
+    /// Starts the attempts whose slots are free on this node.
+    public void flush() {
+        for (AttemptQueue.Batch batch : queue.takeBatches(port.limits().batchMax())) {
+            start(batch);
+        }
+    }
+
+    private void start(AttemptQueue.Batch batch) {
+        PendingTransaction first = batch.jobs.getFirst();
+        Age age = first.age;
+        int readMillis = first.readMillis;
+        long nanos = 0;
+        for (PendingTransaction job : batch.jobs) {
+            age = job.age.compareTo(age) < 0 ? job.age : age;
+            readMillis = job.writes() || readMillis == 0 ? 0 : Math.max(readMillis, job.readMillis);
+            nanos =
+                    Math.clamp(
+                            job.deadlineNanos - port.nanos(),
+                            nanos,
+                            TransactionLimits.ATTEMPT_NANOS_MAX);
+        }
+        long limitMicros =
+                Math.max(seenMicros, port.wallMicros())
+                        + (nanos + port.limits().graceNanos()) / 1_000;
+        RunningAttempt attempt =
+                new RunningAttempt(
+                        this,
+                        port,
+                        new Attempt(
+                                random.nextLong(),
+                                self,
+                                age,
+                                KeySlot.vshardOfSlot(first.begin.firstSlot()),
+                                limitMicros,
+                                readMillis),
+                        batch,
+                        port.nanos() + nanos);
+        attempts.put(attempt.id(), attempt);
+        queue.started(attempt);
+        port.count(Event.ATTEMPT, 1);
+        attempt.start();
+    }
+
+    /// Checks deadlines, and retries. Called every few milliseconds while transactions are running.
+    public void tick() {
+        List.copyOf(attempts.values()).forEach(RunningAttempt::tick);
+        timedOut(queue.takeLate(port.nanos()));
+    }
+
+    AttemptQueue queue() {
+        return queue;
+    }
+
+    void emit(CoordinatorEffect effect) {
+        effects.accept(effect);
+    }
+
+    void granted(SlotSet slots, long stampMicros) {
+        seenMicros = Math.max(seenMicros, stampMicros);
+        queue.granted(slots);
+    }
+
+    /// Ends a grant that no commit names. If that fails, its leader asks again.
+    void release(GrantId grant) {
+        port.propose(grant.group(), new Finish(grant), port.limits().requestNanos(), _ -> {});
+    }
+
+    long newRun(RunningAttempt attempt) {
+        runs.put(++lastRun, attempt);
+        return lastRun;
+    }
+
+    void discard(long run) {
+        runs.remove(run);
+        emit(new CoordinatorEffect.Discard(run));
+    }
+
+    void ended(RunningAttempt attempt, boolean hasCommitted) {
+        attempts.remove(attempt.id());
+        queue.ended(attempt);
+        if (!hasCommitted && givenUp.add(attempt.id()) && givenUp.size() > GIVEN_UP_MAX) {
+            givenUp.removeFirst();
+        }
+    }
+
+    void timedOut(List<PendingTransaction> late) {
+        late.forEach(job -> done(List.of(job), job.timedOut()));
+    }
+
+    void done(List<PendingTransaction> ended, @Nullable Outcome failure) {
+        List<Long> ids = ended.stream().map(PendingTransaction::id).toList();
+        ids.forEach(jobs::remove);
+        port.count(
+                failure == null
+                        ? Event.COMMITTED
+                        : failure instanceof Outcome.Unknown ? Event.UNKNOWN : Event.REJECTED,
+                ids.size());
+        emit(new CoordinatorEffect.Done(ids, failure));
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quorate.transaction;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A step of a transaction, as an entry in a group's log (`docs/formats/transaction.md`). Each may
+/// be repeated, however late. Its result is a [TransactionAnswer]. Needs cluster version 4.
+public sealed interface TransactionEntry {
+    /// First byte of the payload of such a session entry.
+    int FORMAT = 5;
+
+    /// Creates a grant, if the slots are owned and free.
+    ///
+    /// @param queries answered with the grant
+    record Lock(Attempt attempt, int number, SlotSet slots, List<Bytes> queries)
+            implements TransactionEntry {
+        public Lock {
+            if (slots.isEmpty()) {
+                throw new MalformedBytes("a lock on no slot");
+            }
+        }
+    }
+
+    /// Stores something under a grant before the commit.
+    ///
+    /// @param number from 1 on
+    /// @param ahead a command that is applied at once; may be empty
+    /// @param cleanUp a command that is applied if the grant ends without writes; may be empty
+    /// @param part the next bytes of the grant's encoded [GrantWrites]
+    record Stage(GrantId grant, int number, Bytes ahead, Bytes cleanUp, Bytes part)
+            implements TransactionEntry {}
+
+    /// To the home: decides, finishes this group's grants, and keeps the rest as an open commit.
+    ///
+    /// @param parts one for each grant
+    record Commit(Attempt attempt, long timeMicros, List<Finish> parts)
+            implements TransactionEntry {}
+
+    /// Ends a grant, if it is held.
+    ///
+    /// @param timeMicros of the committed transaction; 0 if nothing is written, not even what is
+    ///   staged
+    /// @param writes the end of the encoded [GrantWrites], after the staged parts
+    record Finish(GrantId grant, long timeMicros, Bytes writes) implements TransactionEntry {
+        /// Ends a grant without writes.
+        public Finish(GrantId grant) {
+            this(grant, 0, Bytes.EMPTY);
+        }
+    }
+
+    /// To the home: removes open commits whose grants are all finished.
+    record Close(List<Long> attempts) implements TransactionEntry {}
+
+    /// To the home: decides against an attempt, unless it is decided.
+    record Abort(Attempt attempt) implements TransactionEntry {}
+
+    /// Whether the payload of a session entry is one of these.
+    static boolean isOne(Bytes payload) {
+        return !payload.isEmpty() && payload.at(0) == FORMAT;
+    }
+
+    /// The log time after which the entry of such a payload must lie (rule R33); 0 for any.
+    static long afterMicros(Bytes payload) {
+        return payload.length() < 2 + Long.BYTES ? 0 : payload.asBuffer().getLong(2);
+    }
+
+    /// Encodes the entry.
+    default Bytes encode() {
+        return switch (this) {
+            case Lock e ->
+                    e.slots
+                            .writeTo(e.attempt.writeTo(head(1, 0)).i32(e.number))
+                            .list(e.queries)
+                            .finish();
+            case Stage e ->
+                    e.grant
+                            .writeTo(head(2, 0))
+                            .i32(e.number)
+                            .bytes(e.ahead)
+                            .bytes(e.cleanUp)
+                            .bytes(e.part)
+                            .finish();
+            case Commit e -> {
+                BytesWriter out = e.attempt.writeTo(head(3, e.timeMicros)).i32(e.parts.size());
+                e.parts.forEach(part -> part.grant.writeTo(out).bytes(part.writes));
+                yield out.finish();
+            }
+            case Finish e -> e.grant.writeTo(head(4, e.timeMicros)).bytes(e.writes).finish();
+            case Close e -> {
+                BytesWriter out = head(5, 0).i32(e.attempts.size());
+                e.attempts.forEach(out::i64);
+                yield out.finish();
+            }
+            case Abort e -> e.attempt.writeTo(head(6, 0)).finish();
+        };
+    }
+
+    private static BytesWriter head(int kind, long timeMicros) {
+        return new BytesWriter().u8(FORMAT).u8(kind).i64(timeMicros);
+    }
+
+    /// Decodes what [#encode()] wrote.
+    ///
+    /// @throws IllegalArgumentException if it is no entry that this build knows
+    static TransactionEntry decode(Bytes payload) {
+        BytesReader in = new BytesReader(payload);
+        int kind = in.u8() == FORMAT ? in.u8() : 0;
+        long timeMicros = in.i64();
+        TransactionEntry entry =
+                switch (kind) {
+                    case 1 -> new Lock(Attempt.read(in), in.i32(), SlotSet.read(in), in.list());
+                    case 2 ->
+                            new Stage(
+                                    GrantId.read(in), in.i32(), in.bytes(), in.bytes(), in.bytes());
+                    case 3 -> commit(in, timeMicros);
+                    case 4 -> new Finish(GrantId.read(in), timeMicros, in.bytes());
+                    case 5 -> close(in);
+                    case 6 -> new Abort(Attempt.read(in));
+                    default -> throw new MalformedBytes("a step of a transaction of kind " + kind);
+                };
+        in.end();
+        return entry;
+    }
+
+    private static Commit commit(BytesReader in, long timeMicros) {
+        Attempt attempt = Attempt.read(in);
+        List<Finish> parts = new ArrayList<>();
+        for (int left = in.count(GrantId.BYTES); left > 0; left--) {
+            parts.add(new Finish(GrantId.read(in), timeMicros, in.bytes()));
+        }
+        return new Commit(attempt, timeMicros, parts);
+    }
+
+    private static Close close(BytesReader in) {
+        List<Long> attempts = new ArrayList<>();
+        for (int left = in.count(Long.BYTES); left > 0; left--) {
+            attempts.add(in.i64());
+        }
+        return new Close(attempts);
+    }
+}

@@ -1,0 +1,172 @@
+package dev.quorate.node.transaction;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Outcome.Retry;
+import dev.quorate.core.NodeInput;
+import dev.quorate.node.runtime.CoordinatorListener;
+import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.node.runtime.ViewTracker;
+import dev.quorate.transaction.CoordinatorEffect;
+import dev.quorate.transaction.CoordinatorInput;
+import dev.quorate.transaction.CoordinatorInput.Begin;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The shell of the core's transaction coordinator: keeps the jobs, and runs their bodies when it
+/// holds their locks.
+public final class JobRunner implements TransactionRunner, CoordinatorListener {
+    private static final int JOBS_MAX = 1 << 16;
+    private static final int READ_MILLIS = 250;
+    private static final int LONG_READ_MILLIS = 3_000;
+    private static final Duration DEADLINE_MAX = Duration.ofHours(1);
+    private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final RequestGateway gateway;
+    private final ViewTracker view;
+    private final Consumer<CoordinatorInput> coordinator;
+    private final AtomicLong lastJob = new AtomicLong();
+    private final AtomicInteger lastFamily = new AtomicInteger();
+    private final Map<Object, Integer> families = new ConcurrentHashMap<>();
+    private final Map<Long, SubmittedJob<?, ?>> jobs = new ConcurrentHashMap<>();
+    private final Map<Long, LockedRun> runs = new ConcurrentHashMap<>();
+    private volatile boolean isAbandoned;
+
+    /// Creates the runner of a node.
+    ///
+    /// @param core queues an input for the core
+    public JobRunner(RequestGateway gateway, ViewTracker view, Consumer<NodeInput> core) {
+        this.gateway = gateway;
+        this.view = view;
+        coordinator = input -> core.accept(new NodeInput.Transact(input));
+    }
+
+    @Override
+    public <W extends Workspace, R extends @Nullable Object> CompletableFuture<R> run(
+            TransactionJob<W, R> request) {
+        Duration deadline = Collections.min(List.of(request.deadline(), DEADLINE_MAX));
+        SubmittedJob<W, R> job =
+                new SubmittedJob<>(
+                        lastJob.incrementAndGet(),
+                        request,
+                        gateway.scheduler().nanos() + deadline.toNanos());
+        jobs.put(job.id, job);
+        List<GroupId> owners = view.view().groupOfVShard();
+        if (isAbandoned || !gateway.isOpen()) {
+            end(
+                    job.id,
+                    new Outcome.Rejected(
+                            Code.STOPPING, Retry.LATER, null, "the node is not serving"));
+        } else if (jobs.size() > JOBS_MAX) {
+            end(
+                    job.id,
+                    new Outcome.Rejected(
+                            Code.OVERLOADED,
+                            Retry.LATER,
+                            null,
+                            "this node already runs "
+                                    + JOBS_MAX
+                                    + " transactions; try again later"));
+        } else if (request.mode() == TransactionJob.Mode.READ
+                && view.version() >= ClusterVersion.V4
+                && !owners.isEmpty()) {
+            ObservedRun first =
+                    new ObservedRun(
+                            gateway,
+                            vshard -> owners.get(vshard.value()),
+                            Collections.min(List.of(deadline, OBSERVE_TIMEOUT)));
+            gateway.scheduler()
+                    .spawn(() -> {
+                        if (first.run(job)) {
+                            end(job.id, null);
+                        } else {
+                            begin(job);
+                        }
+                    });
+        } else {
+            begin(job);
+        }
+        return job.result;
+    }
+
+    private void begin(SubmittedJob<?, ?> job) {
+        TransactionJob<?, ?> request = job.request;
+        int family =
+                switch (request.mode()) {
+                    case SHARED, READ ->
+                            families.computeIfAbsent(
+                                    request.workspace(), _ -> lastFamily.incrementAndGet());
+                    case ALONE, SNAPSHOT, LONG_SNAPSHOT -> Begin.ALONE;
+                };
+        int readMillis =
+                switch (request.mode()) {
+                    case SHARED, ALONE -> 0;
+                    case READ, SNAPSHOT -> READ_MILLIS;
+                    case LONG_SNAPSHOT -> LONG_READ_MILLIS;
+                };
+        coordinator.accept(
+                new Begin(
+                        job.id,
+                        family,
+                        readMillis,
+                        request.firstSlot(),
+                        request.slots(),
+                        request.firstReads(),
+                        job.deadlineNanos));
+        var _ =
+                job.result.whenComplete((_, failure) -> {
+                    if (failure != null && jobs.containsKey(job.id)) {
+                        coordinator.accept(new CoordinatorInput.Cancel(job.id));
+                    }
+                });
+    }
+
+    private void end(long id, @Nullable Outcome failure) {
+        SubmittedJob<?, ?> job = jobs.remove(id);
+        if (job != null) {
+            job.end(failure);
+        }
+    }
+
+    @Override
+    public void accept(CoordinatorEffect effect) {
+        switch (effect) {
+            case CoordinatorEffect.Run(long number, List<Long> ids, var grants) -> {
+                List<SubmittedJob<?, ?>> batch = new ArrayList<>();
+                ids.forEach(id -> batch.add(Objects.requireNonNull(jobs.get(id))));
+                LockedRun run = new LockedRun(number, batch, gateway, coordinator);
+                runs.put(number, run);
+                gateway.scheduler().spawn(() -> run.run(grants));
+            }
+            case CoordinatorEffect.Resume(long number, var grants) ->
+                    Objects.requireNonNull(runs.get(number)).resume(grants);
+            case CoordinatorEffect.Discard(long number) ->
+                    Objects.requireNonNull(runs.remove(number)).discard();
+            case CoordinatorEffect.Done done -> done.jobs().forEach(id -> end(id, done.failure()));
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return jobs.isEmpty();
+    }
+
+    @Override
+    public void abandon(String sentence) {
+        isAbandoned = true;
+        runs.values().forEach(LockedRun::discard);
+        jobs.keySet().forEach(id -> end(id, new Outcome.Unknown(sentence)));
+    }
+}

@@ -1,0 +1,255 @@
+package dev.quorate.node.transaction;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.CoordinatorEffect.Held;
+import dev.quorate.transaction.CoordinatorInput;
+import dev.quorate.transaction.GrantId;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.transaction.SlotIndex;
+import dev.quorate.transaction.SlotQuery;
+import dev.quorate.transaction.TransactionAnswer;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the bodies of an attempt under its grants, in turn, on one workspace.
+final class LockedRun extends CachedAccess {
+    /// Time after which the remaining bodies wait for the next attempt, so that other nodes get
+    /// their turn.
+    private static final long BATCH_NANOS = 100_000_000;
+
+    private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final long run;
+    private final List<SubmittedJob<?, ?>> jobs;
+    private final Consumer<CoordinatorInput> coordinator;
+    private final SlotIndex<Held> grants = new SlotIndex<>(Held::slots);
+    private final List<CoordinatorInput.Result> results = new ArrayList<>();
+    private SlotSet held = SlotSet.NONE;
+    private int count;
+    private volatile CompletableFuture<List<Held>> resumed = new CompletableFuture<>();
+
+    LockedRun(
+            long run,
+            List<SubmittedJob<?, ?>> jobs,
+            RequestGateway gateway,
+            Consumer<CoordinatorInput> coordinator) {
+        super(gateway);
+        this.run = run;
+        this.jobs = jobs;
+        this.coordinator = coordinator;
+    }
+
+    /// Runs the bodies, and passes their writes to the coordinator.
+    void run(List<Held> first) {
+        try {
+            add(first);
+            List<SlotBytes> writes = runBodies();
+            lock(slotsOf(writes));
+            coordinator.accept(
+                    new CoordinatorInput.Ran(run, count, writes, results, latestMicros()));
+        } catch (RuntimeException | Error failure) {
+            if (!isDiscarded()) {
+                workspaceFailed(failure);
+            }
+        }
+    }
+
+    private List<SlotBytes> runBodies() {
+        prefetch();
+        Workspace workspace = jobs.getFirst().request.workspace().apply(this);
+        long sinceNanos = gateway.scheduler().nanos();
+        do {
+            SubmittedJob<?, ?> job = jobs.get(count++);
+            int kept = results.size();
+            SubmittedJob.Ending ending = job.run(workspace);
+            requireRunning();
+            job.record(run, ending);
+            if (ending.hasThrown()) {
+                results.subList(kept, results.size()).clear();
+            }
+        } while (count < jobs.size() && gateway.scheduler().nanos() - sinceNanos < BATCH_NANOS);
+        return workspace.writes();
+    }
+
+    /// Gets the first reads that did not come with the grants, in one round for all bodies.
+    private void prefetch() {
+        List<SlotBytes> all = new ArrayList<>();
+        jobs.forEach(job -> all.addAll(job.request.firstReads()));
+        List<SlotBytes> missing = missing(all);
+        try {
+            if (!missing.isEmpty()) {
+                fetch(missing);
+            }
+        } catch (RejectedException _) {
+            // only the body that asks this query fails
+        }
+    }
+
+    private void workspaceFailed(Throwable failure) {
+        if (jobs.size() > 1) {
+            coordinator.accept(
+                    new CoordinatorInput.Failed(run, failure.toString(), /* divides= */ true));
+        } else {
+            jobs.getFirst().record(run, jobs.getFirst().failed(failure));
+            coordinator.accept(new CoordinatorInput.Ran(run, 1, List.of(), List.of(), 0));
+        }
+    }
+
+    private void add(List<Held> more) {
+        for (Held grant : more) {
+            grants.add(grant);
+            held = held.union(grant.slots());
+            received(grant.queries(), grant.values(), grant.stampMicros());
+        }
+    }
+
+    /// The coordinator has done what the run waits for. Any thread.
+    void resume(List<Held> more) {
+        resumed.complete(more);
+    }
+
+    @Override
+    void discard() {
+        super.discard();
+        resume(List.of());
+    }
+
+    private void await(CoordinatorInput request) {
+        resumed = new CompletableFuture<>();
+        requireRunning();
+        coordinator.accept(request);
+        add(gateway.scheduler().join(resumed));
+        requireRunning();
+    }
+
+    @Override
+    public void lock(SlotSet slots) {
+        requireRunning();
+        if (!held.containsAll(slots)) {
+            extend(slots, List.of());
+        }
+    }
+
+    private void extend(SlotSet slots, List<SlotBytes> reads) {
+        await(
+                new CoordinatorInput.Extend(
+                        run, jobs.get(Math.max(0, count - 1)).id, slots.minus(held), reads));
+    }
+
+    private Held grantOf(int slot) {
+        SlotSet one = SlotSet.of(slot);
+        lock(one);
+        return grants.holders(one).getFirst();
+    }
+
+    /// This node's replica answers if it has applied the grant, else the leader.
+    @Override
+    void fetch(List<SlotBytes> queries) {
+        SlotSet slots = slotsOf(queries);
+        if (!held.containsAll(slots)) {
+            extend(slots, queries);
+            return;
+        }
+        Map<GrantId, List<SlotBytes>> open = new LinkedHashMap<>();
+        queries.forEach(query ->
+                open.computeIfAbsent(grantOf(query.slot()).id(), _ -> new ArrayList<>())
+                        .add(query));
+        fetchFrom(open, ReadLevel.LOCAL, LOCAL_TIMEOUT);
+        fetchFrom(open, ReadLevel.LINEARIZABLE, LEADER_TIMEOUT);
+        if (!open.isEmpty()) {
+            String why =
+                    open.keySet().iterator().next().group()
+                            + " has ended its lock, or does not answer";
+            coordinator.accept(new CoordinatorInput.Failed(run, why, /* divides= */ false));
+            discard();
+        }
+        requireRunning();
+    }
+
+    /// Removes the grants that have answered.
+    private void fetchFrom(Map<GrantId, List<SlotBytes>> open, ReadLevel level, Duration timeout) {
+        List<SlotQuery.UnderGrant> asked = new ArrayList<>();
+        open.forEach(
+                (grant, queries) -> asked.add(new SlotQuery.UnderGrant(grant, firstOf(queries))));
+        List<Outcome> outcomes =
+                ask(open.keySet().stream().map(GrantId::group).toList(), asked, level, timeout);
+        for (int i = 0; i < asked.size(); i++) {
+            TransactionAnswer answer = answerOf(outcomes.get(i));
+            if (answer != null) {
+                received(
+                        Objects.requireNonNull(open.remove(asked.get(i).grant())),
+                        answer.values(),
+                        answer.stampMicros());
+            } else if (outcomes.get(i) instanceof Outcome.Rejected refusal
+                    && refusal.retry() == Outcome.Retry.NEVER) {
+                throw new RejectedException(refusal);
+            }
+        }
+    }
+
+    @Override
+    public long stampOf(int slot) {
+        return grantOf(slot).stampMicros();
+    }
+
+    @Override
+    public GroupId groupOf(int slot) {
+        return grantOf(slot).id().group();
+    }
+
+    @Override
+    public void writeAhead(int slot, Bytes command, Bytes cleanUp) {
+        if (jobs.getFirst().request.mode() != TransactionJob.Mode.ALONE) {
+            throw new IllegalStateException("only a transaction that runs alone may write ahead");
+        }
+        lock(SlotSet.of(slot));
+        await(new CoordinatorInput.WriteAhead(run, slot, command, cleanUp));
+    }
+
+    @Override
+    public @Nullable Bytes keptResult(RequestId id, int slot) {
+        Bytes name = nameOf(id, slot);
+        for (CoordinatorInput.Result earlier : results) {
+            if (earlier.row().name().equals(name)) {
+                return earlier.row().result();
+            }
+        }
+        TransactionAnswer kept =
+                TransactionAnswer.decode(read(slot, new SlotQuery.KeptResult(name).encode()));
+        if (kept.verdict() == TransactionAnswer.Verdict.OVER) {
+            throw new UnknownException(
+                    "the request id has expired, or is from a wrong clock: if an earlier call was"
+                            + " not applied, it never will be");
+        }
+        return kept.values().isEmpty() ? null : kept.values().getFirst();
+    }
+
+    @Override
+    public void keepResult(RequestId id, int slot, Bytes result) {
+        lock(SlotSet.of(slot));
+        results.add(new CoordinatorInput.Result(slot, new Remembered(nameOf(id, slot), result)));
+    }
+
+    static Bytes nameOf(RequestId id, int slot) {
+        return SessionKey.of(id, KeySlot.vshardOfSlot(slot)).encode();
+    }
+}

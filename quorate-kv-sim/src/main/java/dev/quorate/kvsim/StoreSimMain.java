@@ -12,9 +12,11 @@ public final class StoreSimMain {
     public static void main(String[] arguments) {
         SimMain.main(
                 arguments,
-                Stream.<ApplicationScenario>concat(
-                                Stream.of(StoreScenario.values()),
-                                Stream.of(ServiceScenario.values()))
+                Stream.<ApplicationScenario[]>of(
+                                StoreScenario.values(),
+                                ServiceScenario.values(),
+                                TransactionScenario.values())
+                        .flatMap(Stream::of)
                         .toList());
     }
 }

@@ -3,7 +3,10 @@ import org.jspecify.annotations.NullMarked;
 /// A deterministic simulator of whole clusters, with faults and invariant checks.
 @NullMarked
 module dev.quorate.sim {
-    requires transitive dev.quorate.storage;
+    requires transitive dev.quorate.node;
 
     exports dev.quorate.sim;
+
+    opens dev.quorate.sim.workload to
+            com.fasterxml.jackson.databind;
 }

@@ -4,20 +4,23 @@ import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ServiceClient;
 import dev.quorate.service.CommandRefused;
-import dev.quorate.service.MovableState;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.Services;
+import dev.quorate.service.Since;
+import dev.quorate.service.TransactionalState;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Books with accounts between which money moves: never lost, never doubled, never overdrawn.
 ///
-/// Commands: `open BOOK ACCOUNT AMOUNT`, `move BOOK FROM TO AMOUNT`, `show BOOK`.
+/// Commands: `open BOOK ACCOUNT AMOUNT`, `move BOOK FROM TO AMOUNT`, `show BOOK`; and across books,
+/// which may be in different groups, `transfer BOOK FROM BOOK TO AMOUNT` and `total`.
 public final class Ledger
-        implements MovableState<
+        implements TransactionalState<
                 Ledger.Entry, Void, Map<String, Long>, Map<String, SortedMap<String, Long>>> {
     static final Service<Entry, Void, Map<String, Long>> SERVICE =
             Json.service("ledger", Ledger::new);
@@ -29,6 +32,12 @@ public final class Ledger
         record Open(String account, long amount) implements Entry {}
 
         record Move(String from, String to, long amount) implements Entry {}
+
+        @Since(2)
+        record Withdraw(String account, long amount) implements Entry {}
+
+        @Since(2)
+        record Deposit(String account, long amount) implements Entry {}
     }
 
     @Override
@@ -37,14 +46,25 @@ public final class Ledger
         switch (command.command()) {
             case Entry.Open(String account, long amount) -> book.putIfAbsent(account, amount);
             case Entry.Move(String from, String to, long amount) -> {
-                if (amount < 0 || book.getOrDefault(from, 0L) < amount) {
-                    throw new CommandRefused(from + " has only " + book.getOrDefault(from, 0L));
-                }
-                book.merge(from, -amount, Long::sum);
+                withdraw(book, from, amount);
                 book.merge(to, amount, Long::sum);
+            }
+            case Entry.Withdraw(String account, long amount) -> withdraw(book, account, amount);
+            case Entry.Deposit(String account, long amount) -> {
+                if (!book.containsKey(account)) {
+                    throw new CommandRefused("there is no account " + account);
+                }
+                book.merge(account, amount, Math::addExact);
             }
         }
         return book;
+    }
+
+    private static void withdraw(Map<String, Long> book, String account, long amount) {
+        if (amount < 0 || book.getOrDefault(account, 0L) < amount) {
+            throw new CommandRefused(account + " has only " + book.getOrDefault(account, 0L));
+        }
+        book.merge(account, -amount, Long::sum);
     }
 
     @Override
@@ -105,7 +125,32 @@ public final class Ledger
                                                     words.get(3),
                                                     Long.parseLong(words.get(4))))
                                     .toString();
+                    case "transfer" -> transfer(node, words).toString();
+                    case "total" -> Long.toString(total(node));
                     default -> ledger.read(words.get(1)).toString();
                 };
+    }
+
+    /// Moves money between two books, and returns the first one.
+    private static Map<String, Long> transfer(Quorate node, List<String> words) {
+        String source = words.get(1);
+        String target = words.get(3);
+        long amount = Long.parseLong(words.get(5));
+        return node.transact(
+                List.of(source, target),
+                tx -> {
+                    tx.write(SERVICE, source, new Entry.Withdraw(words.get(2), amount));
+                    tx.write(SERVICE, target, new Entry.Deposit(words.get(4), amount));
+                    return tx.read(SERVICE, source);
+                });
+    }
+
+    /// The money in all books at one moment.
+    @SuppressWarnings("NullAway") // the only value of Void is null
+    private static long total(Quorate node) {
+        return node.snapshot(all -> all.readEachKey(SERVICE, null)).values().stream()
+                .flatMap(book -> book.values().stream())
+                .mapToLong(Long::longValue)
+                .sum();
     }
 }

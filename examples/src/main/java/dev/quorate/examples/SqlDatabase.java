@@ -9,7 +9,6 @@ import dev.quorate.node.ServiceClient;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.Lease;
 import dev.quorate.service.Codec;
-import dev.quorate.service.Services;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// Commands: `create TABLE COLUMN...`, `insert TABLE VALUE...`, `drop TABLE COLUMN`, `select
 /// TABLE`.
+///
+/// `create-indexed TABLE PRIMARY UNIQUE COLUMN...` creates an [IndexedTable], which also has `find
+/// TABLE UNIQUE`, `delete TABLE PRIMARY` and `check TABLE`.
 public final class SqlDatabase implements Catalog.Listener {
     private static final Codec<Table> FORMAT = Json.codec(Table.class);
     private static final Duration DRAIN = Duration.ofMinutes(1);
@@ -35,7 +37,7 @@ public final class SqlDatabase implements Catalog.Listener {
     private final ServiceClient<TableRows.Change, Void, List<Map<String, String>>> rows;
 
     /// A version of a table's schema.
-    record Table(String name, long version, List<String> columns) {
+    record Table(String name, long version, List<String> columns, boolean isIndexed) {
         DescriptorId id() {
             return new DescriptorId(0, "table", name);
         }
@@ -63,14 +65,47 @@ public final class SqlDatabase implements Catalog.Listener {
         String name = words.get(1);
         List<String> rest = words.subList(2, words.size());
         switch (words.getFirst()) {
-            case "create" -> publish(new Table(name, 1, rest));
+            case "create" -> publish(new Table(name, 1, rest, /* isIndexed= */ false));
+            case "create-indexed" -> {
+                if (rest.size() < 2) {
+                    throw new IllegalArgumentException("an indexed table needs two columns");
+                }
+                publish(new Table(name, 1, rest, /* isIndexed= */ true));
+            }
+            case "delete" -> indexed(name).delete(rest.getFirst());
+            case "find" -> {
+                return indexed(name)
+                        .find(rest.getFirst())
+                        .map(row -> row.values().toString())
+                        .orElse("none");
+            }
+            case "check" -> {
+                return indexed(name).isConsistent() ? "ok" : "the index differs from the rows";
+            }
             case "insert" -> insert(name, rest);
             case "drop" -> drop(name, rest.getFirst());
             default -> {
-                return rows.read(name).toString();
+                return select(name);
             }
         }
         return "ok";
+    }
+
+    private String select(String name) throws InterruptedException {
+        if (table(name).version() == 0) {
+            awaitNewer(table(name));
+        }
+        return table(name).isIndexed()
+                ? indexed(name).rows().stream().map(IndexedTable.Row::values).toList().toString()
+                : rows.read(name).toString();
+    }
+
+    private IndexedTable indexed(String name) throws InterruptedException {
+        Table table = existing(name);
+        if (!table.isIndexed()) {
+            throw new IllegalArgumentException("table " + name + " has no index");
+        }
+        return new IndexedTable(node, name, table.columns().get(0), table.columns().get(1));
     }
 
     private void publish(Table table) throws InterruptedException {
@@ -89,7 +124,7 @@ public final class SqlDatabase implements Catalog.Listener {
     }
 
     private Table table(String name) {
-        return tables.getOrDefault(name, new Table(name, 0, List.of()));
+        return tables.getOrDefault(name, new Table(name, 0, List.of(), /* isIndexed= */ false));
     }
 
     /// The table as this node knows it. Another node may have created it a moment ago.
@@ -130,30 +165,40 @@ public final class SqlDatabase implements Catalog.Listener {
             for (int i = 0; i < Math.min(values.size(), columns.size()); i++) {
                 row.put(columns.get(i), values.get(i));
             }
-            rows.write(name, new TableRows.Change.Insert(row));
+            if (plan.table().isIndexed()) {
+                indexed(name).insert(new IndexedTable.Row(row));
+            } else {
+                rows.write(name, new TableRows.Change.Insert(row));
+            }
         }
     }
 
     private void drop(String name, String column) throws InterruptedException {
         Table old = existing(name);
+        if (old.isIndexed() && old.columns().subList(0, 2).contains(column)) {
+            throw new IllegalArgumentException(column + " is a key of " + name);
+        }
         List<String> columns = new ArrayList<>(old.columns());
         columns.remove(column);
-        publish(new Table(name, old.version() + 1, columns));
+        publish(new Table(name, old.version() + 1, columns, old.isIndexed()));
         if (!node.leases().drain(old.id(), old.version(), DRAIN)) {
             throw new IllegalStateException("a statement still uses version " + old.version());
         }
-        rows.write(name, new TableRows.Change.RemoveColumn(column));
+        if (old.isIndexed()) {
+            indexed(name).removeColumn(column);
+        } else {
+            rows.write(name, new TableRows.Change.RemoveColumn(column));
+        }
     }
 
     /// Runs one node; see [ExampleNode].
     public static void main(String[] args) throws Exception {
-        ExampleNode.run(
-                args,
-                Services.of(TableRows.SERVICE),
-                node -> {
-                    SqlDatabase database = new SqlDatabase(node);
-                    var _ = node.catalog().listen(0, database);
-                    return database::execute;
-                });
+        ExampleNode.run(args, SqlMachine::new, SqlDatabase::commands);
+    }
+
+    static ExampleNode.Commands commands(Quorate node) {
+        SqlDatabase database = new SqlDatabase(node);
+        var _ = node.catalog().listen(0, database);
+        return database::execute;
     }
 }

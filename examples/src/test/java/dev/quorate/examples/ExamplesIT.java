@@ -72,12 +72,17 @@ class ExamplesIT {
         start(Ledger.class);
         nodes.get(0).execute("open books ada 100");
         nodes.get(1).execute("open books bob 0");
+        nodes.get(1).execute("open till cash 50");
+        nodes.get(1).execute("open safe cash 0");
+        nodes.get(2).execute("transfer till cash safe cash 1");
         whileNodesAreKilled((node, round) -> {
             for (int i = 1; i <= 5; i++) {
                 assertThat(node.execute("move books ada bob 1"))
                         .isEqualTo(
                                 "{ada=%d, bob=%d}".formatted(100 - 5 * round - i, 5 * round + i));
             }
+            node.execute("transfer till cash safe cash 1");
+            assertThat(node.execute("total")).isEqualTo("150");
         });
         assertThat(nodes.get(2).executeOnce("move books ada bob 1000"))
                 .isEqualTo("failed: ada has only 80");
@@ -106,11 +111,16 @@ class ExamplesIT {
         assertThat(nodes.get(1).executeOnce("insert people ada"))
                 .isEqualTo("failed: there is no table people");
         nodes.get(0).execute("create people name age old0 old1 old2 old3");
+        nodes.get(0).execute("create-indexed users id mail");
+        nodes.get(0).execute("insert users ada a@x");
         whileNodesAreKilled((node, round) -> {
             node.execute("insert people ada 36 a b c d");
             node.execute("drop people old" + round);
             node.execute("insert people bob 40 a b c d");
             assertThat(node.execute("select people")).contains("ada").doesNotContain("old" + round);
+            assertThat(node.execute("find users a@x")).isEqualTo("{id=ada, mail=a@x}");
+            assertThat(node.executeOnce("insert users bob a@x")).startsWith("failed");
+            assertThat(node.execute("select users")).isEqualTo("[{id=ada, mail=a@x}]");
         });
     }
 }

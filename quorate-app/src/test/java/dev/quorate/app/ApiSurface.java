@@ -35,7 +35,9 @@ final class ApiSurface {
             Set.of(
                     "node.SteppedNode",
                     "node.coordination.Appliers",
-                    "node.coordination.CoordinatorLoop");
+                    "node.coordination.CoordinatorLoop",
+                    "service.SnapshotQuery",
+                    "service.WorkingKey");
 
     private ApiSurface() {}
 

@@ -148,7 +148,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void simulatorDoesNotUseTheUpperModules() {
+    void simulatorUsesNeitherThreadsOfANodeNorTheUpperModules() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.quorate.sim..")
@@ -156,7 +156,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "dev.quorate.transport..",
-                        "dev.quorate.node..",
+                        "dev.quorate.node.runtime..",
                         "dev.quorate.kv..",
                         "dev.quorate.app..")
                 .check(ALL);

@@ -39,6 +39,7 @@ final class OpenMachine {
     private final ShardCopies copies = new ShardCopies();
     private final ReplicaDigests digests;
     private final MachineExports exports;
+    private final MachineViews views;
     private LogPosition begins;
     private long beginsMicros;
     private LogPosition applied;
@@ -71,6 +72,7 @@ final class OpenMachine {
         digests = new ReplicaDigests(machine, inspections::opened);
         sessions.observe(digests);
         exports = new MachineExports(machine, copies::close);
+        views = new MachineViews(machine);
         flushed = machine.durableApplied();
         // the term of the last durable entry is known only if that is the log's beginning;
         // otherwise the entry itself brings it, when it is applied again
@@ -122,6 +124,10 @@ final class OpenMachine {
                     new NodeInput.LocksChanged(
                             group, /* isWhole= */ true, locks.table().asEvents()));
         }
+    }
+
+    MachineViews views() {
+        return views;
     }
 
     ReplicaDigests digests() {
@@ -245,6 +251,7 @@ final class OpenMachine {
         copies.close();
         exports.close();
         digests.reset();
+        views.close();
         machine.close();
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.backup.LaneQuery;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.session.MachineLocks;
+import dev.quorate.transaction.GrantId;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
@@ -148,10 +149,16 @@ final class QueryRunner {
                         wallMicros,
                         query.asOfMicros());
         try {
+            if (ViewRequest.isOne(query.query())) {
+                Bytes reply = open.views().answer(query.query(), context);
+                completions.post(new NodeInput.Answered(query.requestId(), query.group(), reply));
+                return true;
+            }
             boolean isForBackup = LaneQuery.isOne(query.query());
             MachineLocks locks = isForBackup ? null : open.locks();
             if (locks != null && SlotQuery.isOne(query.query())) {
-                return !open.isUnfinished() && answerTransaction(query, locks);
+                return !open.isUnfinished()
+                        && answerTransaction(query, locks, open.views(), wallMicros);
             }
             if (locks != null && mustWait(query, locks)) {
                 return false;
@@ -196,10 +203,29 @@ final class QueryRunner {
                 || locks.holdsBack(query.query(), query.appliedIndex(), query.closedMicros());
     }
 
-    private boolean answerTransaction(Query query, MachineLocks locks) {
-        TransactionAnswer answer =
-                locks.answer(
-                        SlotQuery.decode(query.query()), query.appliedIndex(), query::isFirstOwner);
+    private boolean answerTransaction(
+            Query query, MachineLocks locks, MachineViews views, long wallMicros) {
+        SlotQuery asked = SlotQuery.decode(query.query());
+        Bytes forViews = null;
+        if (asked instanceof SlotQuery.UnderGrant(GrantId grant, List<Bytes> queries)
+                && queries.size() == 1
+                && ViewRequest.isOne(queries.getFirst())) {
+            forViews = queries.getFirst();
+            asked = new SlotQuery.UnderGrant(grant, List.of());
+        }
+        TransactionAnswer answer = locks.answer(asked, query.appliedIndex(), query::isFirstOwner);
+        if (forViews != null && answer.verdict() == TransactionAnswer.Verdict.DONE) {
+            QueryContext locked =
+                    new QueryContext(
+                            answer.index(), answer.stampMicros(), wallMicros, Long.MAX_VALUE);
+            answer =
+                    new TransactionAnswer(
+                            answer.verdict(),
+                            answer.index(),
+                            answer.stampMicros(),
+                            0,
+                            List.of(views.answer(forViews, locked)));
+        }
         completions.post(new NodeInput.Answered(query.requestId(), query.group(), answer.encode()));
         return true;
     }

@@ -427,6 +427,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         reopening.remove(group);
         queries.refuseWaiting(group, "its replica was removed from this node");
         try {
+            if (open != null) {
+                open.views().close();
+            }
             StateMachine machine = open == null ? create(group) : open.machine();
             try (machine) {
                 machine.destroy();
@@ -483,6 +486,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private void endIdleExports(OpenMachine machine) {
         try {
+            machine.views().endIdle(wallMicros, log);
             machine.exports().endIdle(wallMicros);
         } catch (RuntimeException failure) {
             log.warn("The export of an abandoned backup did not close cleanly", failure);

@@ -1,164 +1,33 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.core.NodeInput;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
-import dev.quorate.node.Scheduler;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.sim.Violation;
+import dev.quorate.sim.SimScheduler;
 import dev.quorate.types.NodeId;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 
 /// One running process of a node: its Redis listeners, and virtual time for their retries and for
 /// blocking operations.
-///
-/// A blocking operation has its own thread, which runs only while the simulator's thread waits for
-/// it, so runs stay deterministic.
-final class StoreProcess implements Scheduler {
+final class StoreProcess extends SimScheduler {
     final NodeId id;
     final SteppedNode node;
 
-    private final SimCluster cluster;
-    private final Runnable afterStep;
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
-    private final List<Task> tasks = new ArrayList<>();
-    private @Nullable Task running;
-    private boolean isUp = true;
 
     /// @param afterStep lets connections continue after a timer or a reply
     StoreProcess(SimCluster cluster, NodeId id, Runnable afterStep) {
-        this.cluster = cluster;
+        super(cluster, id, afterStep);
         this.id = id;
-        this.afterStep = afterStep;
+
         node = new SteppedNode(cluster.id(), id, this, this::post, 0, CommandMix.VSHARDS);
-    }
-
-    private void post(NodeInput input) {
-        if (isUp) {
-            cluster.post(id, input);
-        }
-    }
-
-    boolean isUp() {
-        return isUp;
     }
 
     RespChannel connect(ListenerRole role) {
         return new RespChannel(
                 listeners.computeIfAbsent(role, _ -> RespChannel.listener(node, role)));
-    }
-
-    /// Starts a blocking operation. A crash ends it with an [Error].
-    @Override
-    public void spawn(Runnable operation) {
-        Task task = new Task(operation);
-        tasks.add(task);
-        task.resume();
-    }
-
-    void crash() {
-        isUp = false;
-        List.copyOf(tasks).forEach(Task::resume);
-    }
-
-    @Override
-    public long nanos() {
-        return cluster.now(id).nanos();
-    }
-
-    @Override
-    public long wallMicros() {
-        return cluster.now(id).wallMicros();
-    }
-
-    @Override
-    public long randomId() {
-        return cluster.random().nextLong() >>> 1;
-    }
-
-    @Override
-    public void after(long delayNanos, Runnable action) {
-        if (isUp) {
-            cluster.plan(
-                    id,
-                    delayNanos,
-                    () -> {
-                        action.run();
-                        afterStep.run();
-                    });
-        }
-    }
-
-    /// Ignores the limit: the core ends each request at its deadline.
-    @Override
-    public <T> T get(CompletableFuture<T> future, Duration limit) {
-        return join(future);
-    }
-
-    @Override
-    public <T> T join(CompletableFuture<T> future) {
-        Task task = Objects.requireNonNull(running, "only spawned operations may block");
-        if (isUp && !future.isDone()) {
-            var _ = future.whenComplete((_, _) -> after(0, task::resume));
-            task.suspend();
-        }
-        if (!isUp) {
-            throw new Crashed();
-        }
-        return future.join();
-    }
-
-    private static final class Crashed extends Error {
-        private static final long serialVersionUID = 1L;
-    }
-
-    private final class Task {
-        private final Semaphore resumed = new Semaphore(0);
-        private final Semaphore suspended = new Semaphore(0);
-        private @Nullable Throwable failure;
-
-        Task(Runnable operation) {
-            Thread.ofPlatform().daemon().start(() -> run(operation));
-        }
-
-        private void run(Runnable operation) {
-            resumed.acquireUninterruptibly();
-            try {
-                operation.run();
-            } catch (RuntimeException | Error thrown) {
-                failure = isUp ? thrown : null;
-            } finally {
-                tasks.remove(this);
-                suspended.release();
-            }
-        }
-
-        void resume() {
-            Task outer = running;
-            running = this;
-            resumed.release();
-            suspended.acquireUninterruptibly();
-            running = outer;
-            if (failure != null) {
-                throw failure instanceof Violation known
-                        ? known
-                        : cluster.unsafe("an operation on " + id + " failed", failure);
-            }
-        }
-
-        void suspend() {
-            suspended.release();
-            resumed.acquireUninterruptibly();
-        }
     }
 }

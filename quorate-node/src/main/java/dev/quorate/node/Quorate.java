@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterMetadata;
@@ -28,6 +29,7 @@ import dev.quorate.service.Service;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,7 +42,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /// A running node. It shards and replicates a [dev.quorate.api.StateMachine] and makes it durable.
@@ -65,14 +69,24 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final Coordination coordination;
     private final Leases leases;
     private final Sequences sequences;
+    private final TransactionClient transactionClient;
 
-    private Quorate(NodeParts parts) {
+    private Quorate(NodeParts parts, StateMachineFactory factory) {
         this.parts = parts;
         coordination = new Coordination(parts.groupZero(), parts.boot(), parts.groupZero());
         leases = new Leases(parts.groupZero(), parts.boot());
         sequences = new Sequences(parts.groupZero(), parts.boot());
         gateway = parts.gateway().completingOn(Callbacks.VIRTUAL);
         shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
+        transactionClient =
+                new TransactionClient(
+                        new ClientNode(
+                                parts.boot().node(),
+                                parts.transactions(),
+                                gateway.scheduler(),
+                                this::group,
+                                factory,
+                                parts.serviceUpgrade()));
     }
 
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding
@@ -104,7 +118,7 @@ public final class Quorate implements Cluster, AutoCloseable {
             StateMachineFactory factory,
             SnapshotTransfer transfer,
             Network network) {
-        return new Quorate(NodeParts.start(config, factory, transfer, network));
+        return new Quorate(NodeParts.start(config, factory, transfer, network), factory);
     }
 
     /// Starts a single-node cluster with its data in `directory`; founds it if the directory is
@@ -211,6 +225,31 @@ public final class Quorate implements Cluster, AutoCloseable {
     public <C, Q extends @Nullable Object, A extends @Nullable Object>
             ServiceClient<C, Q, A> service(Service<C, Q, A> service) {
         return new ServiceClient<>(service, this);
+    }
+
+    /// Runs a transaction across groups; see [TransactionClient#transact].
+    public <R extends @Nullable Object> R transact(
+            List<String> keys, Function<Transaction, R> body) {
+        return transactionClient.transact(keys, body);
+    }
+
+    /// Runs a transaction once for all calls with this id; see [TransactionClient#transactOnce].
+    public <R extends @Nullable Object> R transactOnce(
+            RequestId id,
+            List<String> keys,
+            Class<@NonNull R> result,
+            Function<Transaction, R> body) {
+        return transactionClient.transactOnce(id, keys, result, body);
+    }
+
+    /// Reads all groups at one moment; see [TransactionClient#snapshot].
+    public <R extends @Nullable Object> R snapshot(Function<ClusterSnapshot, R> body) {
+        return transactionClient.snapshot(body);
+    }
+
+    /// Transactions and snapshots with further options, such as another deadline.
+    public TransactionClient transactionClient() {
+        return transactionClient;
     }
 
     /// The application's catalog: a log of changes that every node gets.

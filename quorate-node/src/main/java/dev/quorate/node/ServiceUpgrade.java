@@ -6,6 +6,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Announces the versions of this node's services, and holds requests back until their version is
 /// active. [ServiceVersions] decides. Thread-safe.
-final class ServiceUpgrade {
+final class ServiceUpgrade implements ClientNode.Versions {
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final GroupZero zero;
@@ -137,7 +138,20 @@ final class ServiceUpgrade {
         LockSupport.parkNanos(this, Math.min(left.toNanos(), RETRY.toNanos() / 4));
     }
 
-    private boolean isActive(String service, int version) {
+    @Override
+    public void awaitActive(String service, int version, Duration limit) {
+        long untilNanos = System.nanoTime() + limit.toNanos();
+        while (!isActive(service, version)) {
+            Duration left = Duration.ofNanos(untilNanos - System.nanoTime());
+            if (closed || !left.isPositive() || Thread.currentThread().isInterrupted()) {
+                throw new RejectedException(rejection(service, version));
+            }
+            awaitActivation(service, version, left);
+        }
+    }
+
+    @Override
+    public boolean isActive(String service, int version) {
         return new ServiceVersions(zero.view()).active(service) >= version;
     }
 

@@ -1,9 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.runtime.ClientRequest;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
@@ -25,6 +27,7 @@ import java.util.function.Consumer;
 ///
 /// @hidden
 public final class SteppedNode implements Cluster {
+    private final NodeId self;
     private final Scheduler scheduler;
     private final Consumer<NodeInput> core;
     private final List<VShardId> vshards;
@@ -47,6 +50,7 @@ public final class SteppedNode implements Cluster {
             Consumer<NodeInput> core,
             long lastRequestId,
             List<VShardId> vshards) {
+        this.self = self;
         this.scheduler = scheduler;
         this.core = core;
         this.vshards = List.copyOf(vshards);
@@ -105,6 +109,20 @@ public final class SteppedNode implements Cluster {
     /// See [Quorate#restore].
     public StateRestore restore() {
         return new StateRestore(gateway, zero, vshards);
+    }
+
+    /// Creates a client like [Quorate#transactionClient]; a node should have only one.
+    ///
+    /// @param machines what all nodes host
+    public TransactionClient newTransactionClient(StateMachineFactory machines) {
+        return new TransactionClient(
+                new ClientNode(
+                        self,
+                        transactions,
+                        scheduler,
+                        this::group,
+                        machines,
+                        ClientNode.Versions.ALL));
     }
 
     /// See [Quorate#group].

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A stream of changes: each one once, in order, without gaps. It continues on another replica
 /// after a failure, follows its key to other groups, and ends only when it is closed, or when it
@@ -187,7 +188,8 @@ public final class Watch implements AutoCloseable {
         return ended.copy();
     }
 
-    /// Ends the watch; the consumer is not called again after it has returned.
+    /// Ends the watch; the consumer is not called again after it has returned, except for the
+    /// remaining commands of a service's transaction: a [Position] cannot lie between them.
     @Override
     public void close() {
         closed = true;
@@ -259,13 +261,22 @@ public final class Watch implements AutoCloseable {
     }
 
     private void deliver(Step.Deliver next) {
+        Change previous = null;
         for (Change change : next.changes()) {
             position = new Position(next.epoch(), change.index() - 1);
-            if (closed) {
+            if (closed && !isSameTransaction(previous, change)) {
                 return;
             }
             consumer.accept(change);
+            previous = change;
         }
         position = new Position(next.epoch(), next.upTo());
+    }
+
+    /// Only the commands of a transaction have one index and different times.
+    private static boolean isSameTransaction(@Nullable Change previous, Change next) {
+        return previous != null
+                && previous.index() == next.index()
+                && previous.stampMicros() != next.stampMicros();
     }
 }

@@ -22,6 +22,9 @@ record ApplicationKind(StateMachineFactory factory, ServiceAudit audit) implemen
 
     @Override
     public String replay(Variant variant, String scenario, long seed) {
+        if (Scenario.named(scenario).isPresent()) {
+            return variant.replay(scenario, seed);
+        }
         return "this test with -D%s=0x%x".formatted(ServiceSimulation.SEED, seed);
     }
 

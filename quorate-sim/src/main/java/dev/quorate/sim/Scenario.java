@@ -201,6 +201,14 @@ public enum Scenario {
             return new CoordinationRun(label(), draw).play();
         }
     },
+    /// A bank of services with timers and watches uses transactions and snapshots, under faults and
+    /// moves, and during an upgrade.
+    SERVICE_TRANSACTIONS {
+        @Override
+        Simulation play(Draw draw) {
+            return ServiceRun.ofBank(label(), draw);
+        }
+    },
     /// At the newest cluster version, replicas move by checkpoints because nodes join, leave or
     /// lose data. Moves are cancelled in any phase, and targets fail.
     MIGRATIONS {

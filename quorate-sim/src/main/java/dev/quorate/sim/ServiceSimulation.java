@@ -1,19 +1,16 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.UnloadableState;
+import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.Transaction;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
-import dev.quorate.sim.workload.ServiceWorkload;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
-import dev.quorate.sim.world.World;
-import dev.quorate.types.ClusterVersion;
-import dev.quorate.types.VShardId;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +48,7 @@ public final class ServiceSimulation {
 
     /// What the clients do, and what must hold. Each run has its own.
     public interface Model {
-        /// Chooses the next operation of a client: calls [Client#write] or [Client#read] once.
+        /// Chooses the next operation of a client: calls one of its operations once.
         void next(Client client);
 
         /// Checks the result of the run: every operation was answered, and every replica is up to
@@ -76,6 +73,24 @@ public final class ServiceSimulation {
         /// Sends a query; its answer includes everything that was answered before.
         <C, Q extends @Nullable Object, A extends @Nullable Object> void read(
                 Service<C, Q, A> service, String key, Q query, Consumer<Reply<A>> then);
+
+        /// Runs a transaction on any node, with the production code. It commits or is refused
+        /// exactly once, whatever fails meanwhile. Any other exception of a valid run fails the
+        /// test.
+        ///
+        /// @param body may run several times, so it must not change the model
+        default <R extends @Nullable Object> void transact(
+                List<String> keys, Function<Transaction, R> body, Consumer<Reply<R>> then) {
+            throw new UnsupportedOperationException("this client has no transactions");
+        }
+
+        /// Reads a snapshot of all groups; it includes everything that was answered before.
+        ///
+        /// @param body may run several times, so it must not change the model
+        default <R extends @Nullable Object> void snapshot(
+                Function<ClusterSnapshot, R> body, Consumer<R> then) {
+            throw new UnsupportedOperationException("this client has no snapshots");
+        }
     }
 
     /// The answer of a service.
@@ -149,48 +164,11 @@ public final class ServiceSimulation {
     }
 
     private void simulate(long seed, ServiceAudit audit) {
-        Prng random = new Prng(seed ^ 0x5E41CEL);
-        SimConfig config = SimConfig.drawn(random).withManySessionWrites();
-        config = config.resized(3, 1 + random.nextInt(4));
-        boolean moves = services.whyNotMovable().isEmpty() && config.groups() > 1;
-        Faults faults =
-                random.pick(
-                        List.of(
-                                Faults.NONE,
-                                Faults.crashes(random),
-                                Faults.partitions(random),
-                                Faults.slowDisk(random),
-                                Faults.fullDisks(random),
-                                Faults.installs(random)));
-        World world =
-                new World(
+        new ServiceRun(
                         "service",
-                        seed,
-                        Variant.AS_DRAWN,
-                        random.chance(0.5) ? config.withFrequentSnapshots(4) : config,
-                        new SimTrace(),
-                        new ApplicationKind(services, audit));
-        world.firstBuild = World.NEW_BUILD;
-        Model clients = model.get();
-        List<VShardId> used = new ArrayList<>();
-        Simulation simulation =
-                new Simulation(
-                                world,
-                                (_, nodes, inspector, requests) ->
-                                        new ServiceWorkload(
-                                                world, nodes, inspector, requests, clients, audit,
-                                                used))
-                        .startAll();
-        simulation
-                .runUntil(
-                        "the newest cluster version",
-                        () -> simulation.newestView().version() == ClusterVersion.LATEST,
-                        Duration.ofMinutes(1))
-                .startClients();
-        if (moves) {
-            simulation.shards.choose(used);
-            simulation.moveShards(Duration.ofMillis(random.pick(List.of(200, 1_000))));
-        }
-        simulation.storm(faults.withLossesMax(0), Duration.ofSeconds(5)).settle();
+                        new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()),
+                        services,
+                        audit)
+                .play(model.get());
     }
 }

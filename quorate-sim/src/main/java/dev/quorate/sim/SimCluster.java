@@ -5,6 +5,7 @@ import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.sim.workload.SimWorkload;
 import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.MachineKind;
 import dev.quorate.sim.world.Variant;
@@ -52,8 +53,13 @@ public final class SimCluster {
                         new Machines(application));
         created.application = application;
         created.firstBuild = build;
+        create(created, Workload::new);
+    }
+
+    /// Creates the nodes of a world, with clients of the simulator.
+    void create(World created, SimWorkload.Factory clients) {
         world = created;
-        draw.played = new Simulation(created, Workload::new);
+        draw.played = new Simulation(created, clients);
     }
 
     private record Machines(SimApplication application) implements MachineKind {

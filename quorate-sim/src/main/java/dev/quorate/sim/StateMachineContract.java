@@ -37,12 +37,23 @@ public final class StateMachineContract {
         this.commands = commands;
     }
 
-    /// Checks determinism, snapshots, durability, kept results and removal.
+    /// Checks determinism, snapshots, durability, kept results and removal; for a
+    /// [TransactionalStateMachine] also its steps, and that locks stop its timers.
     ///
     /// @param nodes each call returns the factory of another node, with storage of its own
     /// @param commands some valid commands; the more different ones, the more is checked
     /// @throws AssertionError with what was violated, and at which command
     public static void check(Supplier<? extends StateMachineFactory> nodes, List<Bytes> commands) {
+        check(nodes, commands, List.of());
+    }
+
+    /// Also checks that the machine's [MaskedReader] obeys masks, and that its views never change.
+    ///
+    /// @param snapshotQueries some queries of the reader, whose replies the commands change
+    public static void check(
+            Supplier<? extends StateMachineFactory> nodes,
+            List<Bytes> commands,
+            List<Bytes> snapshotQueries) {
         if (commands.size() < 2) {
             throw new IllegalArgumentException("at least two commands are needed");
         }
@@ -58,6 +69,7 @@ public final class StateMachineContract {
         contract.flushedStateSurvives();
         contract.resultsAreKept();
         contract.nothingRemainsAfterARemoval();
+        new TransactionContract(() -> nodes.get().open(GROUP), numbered).check(snapshotQueries);
     }
 
     private void batchesDoNotMatter() {
@@ -181,7 +193,7 @@ public final class StateMachineContract {
         return results;
     }
 
-    private static byte[] snapshot(StateMachine machine) {
+    static byte[] snapshot(StateMachine machine) {
         return written(machine.checkpoint());
     }
 
@@ -199,7 +211,7 @@ public final class StateMachineContract {
         }
     }
 
-    private static void require(boolean holds, String otherwise) {
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new AssertionError(otherwise);
         }

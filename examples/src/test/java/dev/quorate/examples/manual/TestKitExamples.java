@@ -9,7 +9,7 @@ import dev.quorate.sim.StateMachineContract;
 import dev.quorate.types.Bytes;
 import java.util.List;
 
-/// The examples of the section "Tests" in `docs/embedding.md`.
+/// The examples of the section "Tests" in `docs/embedding.md` and `docs/transactions.md`.
 final class TestKitExamples {
     private TestKitExamples() {}
 
@@ -35,5 +35,21 @@ final class TestKitExamples {
     static void counterKeepsTheContract() {
         List<Bytes> commands = List.of(Bytes.utf8("+1"), Bytes.utf8("-3"));
         StateMachineContract.check(() -> _ -> new ReplicatedCounter(), commands);
+    }
+
+    static void giveToBoth(ServiceSimulation.Client client) {
+        if (client.number() == 0) {
+            client.snapshot(
+                    all -> all.readEachKey(Accounts.ACCOUNTS, new Accounts.Balance()),
+                    balances -> assertThat(balances.get("ada")).isEqualTo(balances.get("bob")));
+        } else {
+            client.transact(
+                    List.of("ada", "bob"),
+                    tx -> {
+                        tx.write(Accounts.ACCOUNTS, "ada", new Accounts.Deposit(1));
+                        return tx.write(Accounts.ACCOUNTS, "bob", new Accounts.Deposit(1));
+                    },
+                    _ -> {});
+        }
     }
 }

@@ -239,7 +239,8 @@ public final class RequestClient implements SimNode.Clients {
             operator.replied(reply.requestId());
             return;
         }
-        if (world.application != null || sessions.reply(reply.requestId(), reply.outcome())) {
+        boolean isOfApplication = world.application != null && reply.requestId() > lastRequest;
+        if (isOfApplication || sessions.reply(reply.requestId(), reply.outcome())) {
             applied += reply.outcome() instanceof Outcome.Applied ? 1 : 0;
             return;
         }

@@ -8,6 +8,8 @@ import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
+import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.Transaction;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
@@ -19,10 +21,12 @@ import dev.quorate.sim.ServiceSimulation.Reply;
 import dev.quorate.sim.ServiceSimulation.State;
 import dev.quorate.sim.cluster.ClusterInspector;
 import dev.quorate.sim.cluster.SimNode;
+import dev.quorate.sim.world.ApplicationMachine;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
@@ -33,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +57,11 @@ public final class ServiceWorkload implements SimWorkload, State {
     private final Map<ServiceAudit.Key, SimWatcher> watchers = new LinkedHashMap<>();
     private RoutingTable routing = RoutingTable.EMPTY;
     private long routingIndex;
+    private int clusterVersion;
     private final ClusterInspector inspector;
     private final RequestClient requests;
     private final Model model;
+    private final ServiceNodes application;
     private final Prng random;
     private final TreeMap<Integer, VShardId> open = new TreeMap<>();
     private long lastSequence;
@@ -68,7 +75,9 @@ public final class ServiceWorkload implements SimWorkload, State {
             RequestClient requests,
             Model model,
             ServiceAudit audit,
-            List<VShardId> used) {
+            List<VShardId> used,
+            ServiceNodes application) {
+        this.application = application;
         this.nodes = nodes;
         this.audit = audit;
         this.used = used;
@@ -117,6 +126,7 @@ public final class ServiceWorkload implements SimWorkload, State {
             if (view != null && view.index() > routingIndex) {
                 routing = view.routing();
                 routingIndex = view.index();
+                clusterVersion = view.version();
             }
         }
         return routing;
@@ -127,7 +137,9 @@ public final class ServiceWorkload implements SimWorkload, State {
         if (!used.contains(key.vshard())) {
             used.add(key.vshard());
         }
-        if (watchers.size() < WATCHERS_MAX && !watchers.containsKey(key)) {
+        if (watchers.size() < WATCHERS_MAX
+                && !watchers.containsKey(key)
+                && audit.changesOf(key).isEmpty()) {
             SimWatcher watcher =
                     new SimWatcher(world, random.pick(nodes), requests, audit, key, routing());
             watchers.put(key, watcher);
@@ -154,22 +166,36 @@ public final class ServiceWorkload implements SimWorkload, State {
         // operations in progress show whether the groups serve
     }
 
-    /// Whether all groups have a leader, no operation is in progress, and the watchers have every
+    /// Whether all groups have a leader, no operation or lock is left, and the watchers have every
     /// change.
     @Override
     public boolean allServed() {
         return unservedGroups().findAny().isEmpty()
-                && watchers.values().stream().allMatch(SimWatcher::isUpToDate);
+                && watchers.values().stream().allMatch(SimWatcher::isUpToDate)
+                && lockedGroups().findAny().isEmpty();
     }
 
     @Override
     public String unserved() {
         return Stream.concat(
-                        unservedGroups().map(inspector::describe),
+                        Stream.concat(
+                                unservedGroups().map(inspector::describe),
+                                lockedGroups().map(group -> group + " has a lock")),
                         watchers.values().stream()
                                 .filter(watcher -> !watcher.isUpToDate())
                                 .map(watcher -> watcher + " lacks changes"))
                 .collect(joining("; "));
+    }
+
+    private Stream<GroupId> lockedGroups() {
+        return routing().groups().stream()
+                .map(GroupInfo::id)
+                .filter(group ->
+                        nodes.stream()
+                                .anyMatch(node ->
+                                        node.machines().get(group)
+                                                        instanceof ApplicationMachine machine
+                                                && machine.hasLocks()));
     }
 
     private Stream<GroupId> unservedGroups() {
@@ -291,6 +317,35 @@ public final class ServiceWorkload implements SimWorkload, State {
             send(service, key, encoded, ReadLevel.LINEARIZABLE, null, then);
         }
 
+        @Override
+        public <R extends @Nullable Object> void transact(
+                List<String> keys, Function<Transaction, R> body, Consumer<Reply<R>> then) {
+            for (String service : application.transactional()) {
+                keys.forEach(key -> use(new ServiceAudit.Key(service, key)));
+            }
+            begin("");
+            application.transact(keys, body, reply -> end(then, reply));
+        }
+
+        @Override
+        public <R extends @Nullable Object> void snapshot(
+                Function<ClusterSnapshot, R> body, Consumer<R> then) {
+            begin("");
+            application.snapshot(body, result -> end(then, result));
+        }
+
+        private void begin(String key) {
+            if (open.put(number, vshardOf(key)) != null) {
+                throw new AssertionError("client " + number + " has an operation in progress");
+            }
+        }
+
+        private <R extends @Nullable Object> void end(Consumer<R> then, R result) {
+            open.remove(number);
+            then.accept(result);
+            think(number);
+        }
+
         private <A extends @Nullable Object> void send(
                 Service<?, ?, A> service,
                 String key,
@@ -298,20 +353,19 @@ public final class ServiceWorkload implements SimWorkload, State {
                 @Nullable ReadLevel level,
                 @Nullable SessionKey session,
                 Consumer<Reply<A>> then) {
-            if (open.put(number, vshardOf(key)) != null) {
-                throw new AssertionError("client " + number + " has an operation in progress");
-            }
+            begin(key);
             requests.sendUntilAnswered(
                     new SimulatedOperation(
                             () -> requests.groupOf(vshardOf(key).value()),
                             new ServiceRequest(service.name(), key, payload)
-                                    .encode(service.version()),
+                                    .encode(
+                                            clusterVersion < ClusterVersion.V4
+                                                    ? ServiceRequest.UNVERSIONED
+                                                    : service.version()),
                             level,
                             session,
                             answer -> {
-                                open.remove(number);
-                                then.accept(reply(service, answer));
-                                think(number);
+                                end(then, reply(service, answer));
                             }));
         }
     }

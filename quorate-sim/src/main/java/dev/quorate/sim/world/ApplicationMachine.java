@@ -1,5 +1,6 @@
 package dev.quorate.sim.world;
 
+import dev.quorate.api.LockedSlots;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.StateExport;
@@ -31,6 +32,7 @@ public final class ApplicationMachine
     private byte @Nullable [] saved;
     private long savedIndex;
     private long appliedIndex;
+    private LockedSlots locks;
 
     public ApplicationMachine(ServiceAudit audit, GroupId group) {
         this(audit, group, null, 0);
@@ -47,6 +49,12 @@ public final class ApplicationMachine
         if (saved != null) {
             live.restore(savedIndex, new ByteArrayInputStream(saved)::read);
         }
+        locks = new LockedSlots(live.remembered());
+    }
+
+    /// Whether a transaction or snapshot holds a slot.
+    public boolean hasLocks() {
+        return !locks.slots().isEmpty();
     }
 
     private byte[] snapshot() {
@@ -118,7 +126,13 @@ public final class ApplicationMachine
     public List<Bytes> apply(List<Command> commands) {
         List<Bytes> results = new ArrayList<>();
         for (Command command : commands) {
-            results.addAll(live.apply(List.of(command)));
+            TransactionStep step = ServiceAudit.stepIn(command);
+            SlotSet held = step == null ? locks.slots() : locks.slots().minus(step.unlocked());
+            results.add(audit.applyBeside(held, live, command));
+            if (step != null) {
+                locks.apply(step, command.stampMicros());
+                audit.stored(step);
+            }
             audit.applied(group, live, command, results.getLast());
         }
         appliedIndex = commands.getLast().index();
@@ -217,6 +231,7 @@ public final class ApplicationMachine
         byte[] content = all.toByteArray();
         live.restore(index, new ByteArrayInputStream(content)::read);
         saved = content;
+        locks = new LockedSlots(live.remembered());
         savedIndex = index;
         appliedIndex = index;
     }
@@ -227,6 +242,7 @@ public final class ApplicationMachine
         live = audit.open(group);
         saved = null;
         savedIndex = 0;
+        locks = new LockedSlots(List.of());
         appliedIndex = 0;
     }
 

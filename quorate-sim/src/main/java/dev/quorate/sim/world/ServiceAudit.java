@@ -5,6 +5,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.service.ChangeReport;
@@ -16,6 +17,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
 import java.util.HashMap;
@@ -36,7 +38,11 @@ public final class ServiceAudit {
     /// A key of a service.
     public record Key(String service, String key) {
         public VShardId vshard() {
-            return KeySlot.vshardOf(Bytes.utf8(key).toByteArray());
+            return KeySlot.vshardOfSlot(slot());
+        }
+
+        int slot() {
+            return KeySlot.of(Bytes.utf8(key).toByteArray());
         }
 
         @Override
@@ -111,6 +117,41 @@ public final class ServiceAudit {
         }
     }
 
+    /// The step of a transaction in a command (`docs/formats/service.md`); null for other commands.
+    static @Nullable TransactionStep stepIn(Command command) {
+        BytesReader in = new BytesReader(command.command());
+        return in.hasMore() && in.u8() == 0xFC ? TransactionStep.read(in) : null;
+    }
+
+    /// Records the commands of a transaction.
+    void stored(TransactionStep step) {
+        for (Bytes write : step.writes()) {
+            BytesReader in = new BytesReader(write);
+            in.u8();
+            in.i32();
+            Key key = new Key(in.text(), in.text());
+            for (int left = in.i32(); left > 0; left--) {
+                changesOf(key).add(in.i64());
+                in.bytes();
+                in.bytes();
+            }
+        }
+    }
+
+    /// Applies a command, and checks that a timer which it fires changes no locked key (rule R26).
+    Bytes applyBeside(SlotSet locked, StateMachine machine, Command command) {
+        if (locked.isEmpty() || machine.tickAtMicros() > command.stampMicros()) {
+            return machine.apply(List.of(command)).getFirst();
+        }
+        Map<String, Bytes> before = digestsIn(machine, locked);
+        Bytes result = machine.apply(List.of(command)).getFirst();
+        compare(
+                before,
+                digestsIn(machine, locked),
+                "was woken while it was locked: keysDue() must name every key that wake() changes");
+        return result;
+    }
+
     /// Checks that a saved state loads back equal.
     void saved(GroupId group, StateMachine machine, byte[] snapshot) {
         try (StateMachine loaded = open(group)) {
@@ -164,15 +205,20 @@ public final class ServiceAudit {
     ///
     /// @param only null for all vShards
     private static Map<String, Bytes> digests(StateMachine machine, @Nullable VShardId only) {
+        return digestsIn(machine, only == null ? null : SlotSet.ofVShards(List.of(only)));
+    }
+
+    private static Map<String, Bytes> digestsIn(StateMachine machine, @Nullable SlotSet only) {
         Map<String, Bytes> digests = new TreeMap<>();
         try (StateScan scan = Objects.requireNonNull(machine.scan())) {
             for (StateScan.Row row : scan.next(Integer.MAX_VALUE).rows()) {
-                if (only == null || only.equals(row.vshard())) {
-                    BytesReader in = new BytesReader(row.key());
+                BytesReader in = new BytesReader(row.key());
+                Key key = row.vshard() == null ? null : new Key(in.text(), in.text());
+                if (only == null || (key != null && only.contains(key.slot()))) {
                     digests.put(
-                            row.vshard() == null
+                            key == null
                                     ? "the state of service " + row.key().toUtf8()
-                                    : new Key(in.text(), in.text()).toString(),
+                                    : key.toString(),
                             row.value());
                 }
             }

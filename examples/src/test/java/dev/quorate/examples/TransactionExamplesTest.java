@@ -1,0 +1,136 @@
+package dev.quorate.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.service.Services;
+import dev.quorate.sim.StateMachineContract;
+import dev.quorate.types.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The ledger and the SQL database with concurrent clients, on the four groups of one node.
+class TransactionExamplesTest {
+    private static final int CLIENTS = 6;
+
+    @TempDir Path directory;
+
+    private static String run(ExampleNode.Commands commands, String line) {
+        try {
+            return commands.execute(List.of(line.split(" ", -1)));
+        } catch (RejectedException refused) {
+            assertThat(refused.outcome().code())
+                    .as(refused.getMessage())
+                    .isEqualTo(Outcome.Code.REFUSED);
+            return refused.getMessage();
+        } catch (Exception failure) {
+            throw new AssertionError(line, failure);
+        }
+    }
+
+    /// Repeats the steps of all clients while an invariant is checked a few times.
+    private static void concurrently(Consumer<Random> step, Runnable invariant) {
+        AtomicBoolean isRunning = new AtomicBoolean(true);
+        List<CompletableFuture<Void>> clients =
+                IntStream.range(0, CLIENTS)
+                        .mapToObj(Random::new)
+                        .map(random ->
+                                CompletableFuture.runAsync(
+                                        () -> {
+                                            do {
+                                                step.accept(random);
+                                            } while (isRunning.get());
+                                        },
+                                        Thread::startVirtualThread))
+                        .toList();
+        try {
+            for (int i = 0; i < 3; i++) {
+                invariant.run();
+            }
+        } finally {
+            isRunning.set(false);
+        }
+        clients.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    @Tag("full")
+    void transfersBetweenBooksKeepTheTotal() {
+        try (Quorate node = Quorate.startSingle(directory, Services.of(Ledger.SERVICE))) {
+            ExampleNode.Commands ledger = Ledger.commands(node);
+            IntStream.range(0, 8).forEach(book -> run(ledger, "open b" + book + " cash 100"));
+            assertThat(run(ledger, "transfer b0 cash b1 unknown 5"))
+                    .isEqualTo("there is no account unknown");
+            assertThat(run(ledger, "transfer b0 cash b1 cash 5")).isEqualTo("{cash=95}");
+
+            concurrently(
+                    random ->
+                            run(
+                                    ledger,
+                                    "transfer b%d cash b%d cash 30"
+                                            .formatted(random.nextInt(8), random.nextInt(8))),
+                    () -> assertThat(run(ledger, "total")).isEqualTo("800"));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theIndexStaysUniqueBesideTheDataOfTheServiceAlone() {
+        try (Quorate node = Quorate.startSingle(directory, Services.of(TableRows.SERVICE))) {
+            node.catalog()
+                    .propose(
+                            "{\"name\":\"old\",\"version\":1,\"columns\":[\"a\"]}"
+                                    .getBytes(StandardCharsets.UTF_8));
+            run(SqlDatabase.commands(node), "insert old 1");
+        }
+        try (Quorate node = Quorate.startSingle(directory, SqlMachine::new)) {
+            ExampleNode.Commands sql = SqlDatabase.commands(node);
+            run(sql, "insert old 2");
+            assertThat(run(sql, "select old")).isEqualTo("[{a=1}, {a=2}]");
+            run(sql, "create-indexed people id mail age");
+            assertThat(run(sql, "insert people ada a@x 36")).isEqualTo("ok");
+            assertThat(run(sql, "insert people bob a@x 40")).isEqualTo("duplicate mail");
+            assertThat(run(sql, "insert people ada b@x 40")).isEqualTo("duplicate id");
+            run(sql, "drop people age");
+
+            concurrently(
+                    random -> {
+                        run(
+                                sql,
+                                "insert people %d m%d"
+                                        .formatted(random.nextInt(6), random.nextInt(3)));
+                        run(sql, "delete people " + random.nextInt(6));
+                    },
+                    () -> assertThat(run(sql, "check people")).isEqualTo("ok"));
+
+            assertThat(run(sql, "find people a@x")).isEqualTo("{id=ada, mail=a@x}");
+            assertThat(run(sql, "find people b@x")).isEqualTo("none");
+        }
+    }
+
+    @Test
+    void theSqlMachineKeepsTheContract() {
+        StateMachineContract.check(
+                () -> SqlMachine::new,
+                Stream.of(
+                                SqlMachine.put("a", "1"),
+                                SqlMachine.put("b", "2"),
+                                SqlMachine.put("a", ""),
+                                SqlMachine.put("c", "3"))
+                        .map(Bytes::wrap)
+                        .toList(),
+                List.of(Bytes.wrap(SqlMachine.scan(""))));
+    }
+}

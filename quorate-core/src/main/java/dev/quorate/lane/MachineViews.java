@@ -1,0 +1,140 @@
+package dev.quorate.lane;
+
+import dev.quorate.api.MaskedReader;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.Viewable;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Answers each [ViewRequest] for one machine, and keeps its open views. They are not replicated.
+/// One lane owns it.
+final class MachineViews {
+    /// A view that is neither read nor renewed for this long is closed: its node has stopped.
+    static final long IDLE_MICROS = 10_000_000;
+
+    /// Each may pin an old state; the one that was unused longest is closed first.
+    static final int VIEWS_MAX = 256;
+
+    /// How long a node counts as one that takes snapshots.
+    private static final long TAKER_MICROS = 30_000_000;
+
+    private final StateMachine machine;
+    private final LinkedHashMap<Long, View> views = new LinkedHashMap<>();
+    // when each node last took a snapshot
+    private final Map<NodeId, Long> takers = new TreeMap<>();
+    private @Nullable Exception closeFailure;
+
+    private record View(AutoCloseable resource, MaskedReader reader, long usedMicros) {}
+
+    MachineViews(StateMachine machine) {
+        this.machine = machine;
+    }
+
+    Bytes answer(Bytes query, StateMachine.QueryContext context) {
+        long nowMicros = context.nowMicros();
+        return switch (ViewRequest.decode(query)) {
+            case ViewRequest.Open(long snapshot) ->
+                    new BytesWriter()
+                            .u8(views.containsKey(snapshot) || open(snapshot, nowMicros) ? 1 : 0)
+                            .finish();
+            case ViewRequest.Announce(NodeId by) -> {
+                takers.values().removeIf(micros -> Math.abs(nowMicros - micros) > TAKER_MICROS);
+                takers.put(by, nowMicros);
+                yield new BytesWriter().i32(takers.size()).finish();
+            }
+            case ViewRequest.ReadLocked read -> readLocked(read, context);
+            case ViewRequest.Read read -> {
+                View view = use(read.snapshot(), nowMicros);
+                yield new BytesWriter()
+                        .list(
+                                view == null
+                                        ? List.of()
+                                        : List.of(view.reader().read(read.query(), read.mask())))
+                        .finish();
+            }
+            case ViewRequest.Renew(long snapshot) -> {
+                var _ = use(snapshot, nowMicros);
+                yield Bytes.EMPTY;
+            }
+            case ViewRequest.Close(long snapshot) -> {
+                end(snapshot);
+                yield Bytes.EMPTY;
+            }
+        };
+    }
+
+    private boolean open(long snapshot, long nowMicros) {
+        if (!(machine instanceof Viewable<?> viewable)) {
+            return false;
+        }
+        AutoCloseable view = viewable.view();
+        if (!(view instanceof MaskedReader reader)) {
+            release(view);
+            return false;
+        }
+        if (views.size() == VIEWS_MAX) {
+            end(views.sequencedKeySet().getFirst());
+        }
+        views.put(snapshot, new View(view, reader, nowMicros));
+        return true;
+    }
+
+    private Bytes readLocked(ViewRequest.ReadLocked read, StateMachine.QueryContext context) {
+        if (machine instanceof MaskedReader reader) {
+            return reader.read(read.query(), read.mask());
+        }
+        if (read.mask().size() == 1) {
+            return machine.query(read.query(), context);
+        }
+        throw new UnsupportedOperationException(
+                "queryEach needs a MaskedReader: implement it in the state machine or in its"
+                    + " views");
+    }
+
+    private @Nullable View use(long snapshot, long nowMicros) {
+        View view = views.get(snapshot);
+        if (view != null) {
+            views.putLast(snapshot, new View(view.resource(), view.reader(), nowMicros));
+        }
+        return view;
+    }
+
+    private void end(long snapshot) {
+        View view = views.remove(snapshot);
+        if (view != null) {
+            release(view.resource());
+        }
+    }
+
+    private void release(AutoCloseable view) {
+        try {
+            view.close();
+        } catch (Exception failure) {
+            closeFailure = failure;
+        }
+    }
+
+    /// Closes the views that have expired. The wall clock may jump either way.
+    void endIdle(long nowMicros, LaneLog log) {
+
+        while (!views.isEmpty()
+                && Math.abs(nowMicros - views.firstEntry().getValue().usedMicros()) > IDLE_MICROS) {
+            end(views.sequencedKeySet().getFirst());
+        }
+        if (closeFailure != null) {
+            log.warn("A view of a state machine did not close cleanly", closeFailure);
+            closeFailure = null;
+        }
+    }
+
+    /// Closes all views, before their machine.
+    void close() {
+        List.copyOf(views.keySet()).forEach(this::end);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorate.lane;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
+
+/// A query of a snapshot, which the lane answers in place of the state machine ([MachineViews]).
+/// Needs cluster version 4.
+public sealed interface ViewRequest {
+    /// Begins each request. Applications choose their queries freely, so one byte would not
+    /// identify it.
+    Bytes PREFIX = new BytesWriter().u8(0xFD).text("dev.quorate.view/1").finish();
+
+    /// Opens a view, under the snapshot's lock. The reply is one byte: 1, or 0 if the machine has
+    /// no views.
+    record Open(long snapshot) implements ViewRequest {}
+
+    /// Reads the machine itself, under the snapshot's lock. The reply is the machine's.
+    record ReadLocked(SlotSet mask, Bytes query) implements ViewRequest {}
+
+    /// Reads a view. The reply is a list with the view's reply, or an empty one if this replica
+    /// does not have the view.
+    record Read(long snapshot, SlotSet mask, Bytes query) implements ViewRequest {}
+
+    /// Keeps a view from expiring.
+    record Renew(long snapshot) implements ViewRequest {}
+
+    /// Closes a view.
+    record Close(long snapshot) implements ViewRequest {}
+
+    /// Reports that a node takes a snapshot. The reply is the number of nodes that do so at
+    /// present.
+    record Announce(NodeId by) implements ViewRequest {}
+
+    /// Encodes the request.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
+        switch (this) {
+            case Open(long snapshot) -> out.u8(0).i64(snapshot);
+            case ReadLocked(SlotSet mask, Bytes query) -> mask.writeTo(out.u8(1)).bytes(query);
+            case Read(long snapshot, SlotSet mask, Bytes query) ->
+                    mask.writeTo(out.u8(2).i64(snapshot)).bytes(query);
+            case Renew(long snapshot) -> out.u8(3).i64(snapshot);
+            case Close(long snapshot) -> out.u8(4).i64(snapshot);
+            case Announce(NodeId by) -> out.u8(5).i64(by.value());
+        }
+        return out.finish();
+    }
+
+    /// Whether a query is one of these.
+    static boolean isOne(Bytes query) {
+        return query.length() > PREFIX.length()
+                && query.at(0) == PREFIX.at(0)
+                && Bytes.read(query.asBuffer(), PREFIX.length()).equals(PREFIX);
+    }
+
+    /// Decodes a query for which [#isOne] is true.
+    static ViewRequest decode(Bytes query) {
+        BytesReader in = new BytesReader(query);
+        in.u8();
+        in.text();
+        return switch (in.below(6)) {
+            case 0 -> new Open(in.i64());
+            case 1 -> new ReadLocked(SlotSet.read(in), in.bytes());
+            case 2 -> new Read(in.i64(), SlotSet.read(in), in.bytes());
+            case 3 -> new Renew(in.i64());
+            case 4 -> new Close(in.i64());
+            default -> new Announce(new NodeId(in.i64()));
+        };
+    }
+}

@@ -1,0 +1,144 @@
+package dev.quorate.node;
+
+import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.SnapshotQueue;
+import dev.quorate.node.call.TransactionCalls;
+import dev.quorate.service.Codec;
+import dev.quorate.types.RequestId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/// Runs transactions and snapshots across groups. Together with plain writes and linearizable reads
+/// they are strictly serializable. Thread-safe; needs cluster version 4.
+///
+/// A body may run several times and on another thread, and a run that is discarded may see
+/// inconsistent values. So it must have no effects except through its parameter. Only the result or
+/// exception of a valid run reaches the caller.
+///
+/// Methods throw a [RejectedException] if nothing was written, and an [UnknownException] if that is
+/// not known. An interrupted call throws the latter, and leaves the thread interrupted.
+public final class TransactionClient {
+    /// Includes the pause after the previous snapshot.
+    private static final Duration SNAPSHOT_DEADLINE = Duration.ofSeconds(30);
+
+    private static final Duration AGE_MAX = Duration.ofMinutes(1);
+
+    private static final ClassValue<Codec<?>> JSON =
+            new ClassValue<>() {
+                @Override
+                protected Codec<?> computeValue(Class<?> type) {
+                    return Json.codec(type);
+                }
+            };
+
+    private final TransactionCalls calls;
+    private final SnapshotQueue snapshots;
+    private final Duration limit;
+    private final Duration snapshotLimit;
+
+    TransactionClient(ClientNode node) {
+        this(
+                new TransactionCalls(node),
+                new SnapshotQueue(node),
+                Shards.DEFAULT_DEADLINE,
+                SNAPSHOT_DEADLINE);
+    }
+
+    private TransactionClient(
+            TransactionCalls calls,
+            SnapshotQueue snapshots,
+            Duration limit,
+            Duration snapshotLimit) {
+        this.calls = calls;
+        this.snapshots = snapshots;
+        this.limit = limit;
+        this.snapshotLimit = snapshotLimit;
+    }
+
+    /// The same client with another deadline than 5 seconds for a transaction and 30 for a
+    /// snapshot.
+    ///
+    /// @param deadline for all runs of a body together; at most half an hour
+    public TransactionClient withDeadline(Duration deadline) {
+        Session.requireLimit(deadline);
+        return new TransactionClient(calls, snapshots, deadline, deadline);
+    }
+
+    /// Locks the keys, runs the body, and commits all its writes; none if it throws.
+    ///
+    /// @param keys at least one
+    public <R extends @Nullable Object> R transact(
+            List<String> keys, Function<Transaction, R> body) {
+        return transactBinary(utf8(keys), body);
+    }
+
+    /// Like [#transact], without blocking. The future completes on a thread that may block.
+    public <R extends @Nullable Object> CompletableFuture<R> transactAsync(
+            List<String> keys, Function<Transaction, R> body) {
+        return calls.runAsync(utf8(keys), body, limit);
+    }
+
+    /// Like [#transact], for a state machine whose keys are not text.
+    public <R extends @Nullable Object> R transactBinary(
+            List<byte[]> keys, Function<Transaction, R> body) {
+        return calls.run(keys, body, limit);
+    }
+
+    /// Commits once, however often and by whichever process it is called with this id and the same
+    /// first key. Later calls get the first result or refusal. Retry after an [UnknownException].
+    ///
+    /// @param result the class of the result, which is kept as [Json]; `Void.class` for none
+    @SuppressWarnings("unchecked") // the codec was made from this class
+    public <R extends @Nullable Object> R transactOnce(
+            RequestId id,
+            List<String> keys,
+            Class<@NonNull R> result,
+            Function<Transaction, R> body) {
+        return transactOnce(id, keys, (Codec<R>) JSON.get(result), body);
+    }
+
+    /// The same with another format of the result, such as [dev.quorate.service.Service#answers].
+    public <R extends @Nullable Object> R transactOnce(
+            RequestId id, List<String> keys, Codec<R> result, Function<Transaction, R> body) {
+        return transactBinaryOnce(id, utf8(keys), result, body);
+    }
+
+    /// Like [#transactOnce], for a state machine whose keys are not text.
+    public <R extends @Nullable Object> R transactBinaryOnce(
+            RequestId id, List<byte[]> keys, Codec<R> result, Function<Transaction, R> body) {
+        return calls.runOnce(id, keys, result, body, limit);
+    }
+
+    /// Reads all groups at one moment during this call. Unless the machines are
+    /// [dev.quorate.api.Viewable], writers wait until the body returns.
+    ///
+    /// Concurrent callers share a snapshot. A call may wait, so that snapshots stop writers for at
+    /// most a tenth of the time.
+    public <R extends @Nullable Object> R snapshot(Function<ClusterSnapshot, R> body) {
+        return snapshot(Duration.ZERO, body);
+    }
+
+    /// The same, but accepts this node's previous snapshot if that can answer the body's queries.
+    ///
+    /// @param ageMax how long before this call its moment may be; at most a minute
+    public <R extends @Nullable Object> R snapshot(
+            Duration ageMax, Function<ClusterSnapshot, R> body) {
+        if (ageMax.isNegative() || ageMax.compareTo(AGE_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "the age of a snapshot must be between 0 and 1 minute: " + ageMax);
+        }
+        return snapshots.run(ageMax, body, snapshotLimit);
+    }
+
+    private static List<byte[]> utf8(List<String> keys) {
+        List<byte[]> encoded = new ArrayList<>(keys.size());
+        keys.forEach(key -> encoded.add(key.getBytes(StandardCharsets.UTF_8)));
+        return encoded;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.node.RejectedException;
+import dev.quorate.service.CommandRefused;
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.types.Bytes;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One run of an application's body: confines its parameter to the body's thread and duration.
+final class BodyScope {
+    private static final ScopedValue<BodyScope> CURRENT = ScopedValue.newInstance();
+
+    private final Thread owner = Thread.currentThread();
+    private final ClientNode.Versions versions;
+    private volatile boolean hasEnded;
+    private @Nullable RuntimeException abort;
+
+    BodyScope(ClientNode.Versions versions) {
+        this.versions = versions;
+    }
+
+    /// An inner call would wait for the locks of the outer one.
+    static void requireOutside() {
+        if (CURRENT.isBound()) {
+            throw new IllegalStateException(
+                    "transactions and snapshots cannot be nested: use the parameter of the outer"
+                        + " body");
+        }
+    }
+
+    static RejectedException rejection(Outcome.Code code, String message) {
+        return new RejectedException(
+                new Outcome.Rejected(
+                        code,
+                        code == Outcome.Code.REFUSED ? Outcome.Retry.NEVER : Outcome.Retry.LATER,
+                        /* leader= */ null,
+                        message));
+    }
+
+    static RejectedException refusal(CommandRefused refused) {
+        return rejection(Outcome.Code.REFUSED, String.valueOf(refused.getMessage()));
+    }
+
+    /// The value in an encoded [ServiceAnswer]; throws a refusal.
+    static Bytes valueOf(Bytes answer) {
+        return switch (ServiceAnswer.decode(answer)) {
+            case ServiceAnswer.Value(Bytes encoded) -> encoded;
+            case ServiceAnswer.Refused(String message) ->
+                    throw rejection(Outcome.Code.REFUSED, message);
+        };
+    }
+
+    <R extends @Nullable Object> R run(Supplier<R> body) {
+        R result;
+        try {
+            result = ScopedValue.where(CURRENT, this).call(body::get);
+        } catch (CommandRefused refused) {
+            throwIfAborted();
+            throw refusal(refused);
+        } catch (RuntimeException failure) {
+            throwIfAborted();
+            throw failure;
+        } finally {
+            hasEnded = true;
+        }
+        throwIfAborted();
+        return result;
+    }
+
+    /// Makes the run end with this exception, even if the body catches it.
+    RuntimeException abort(RuntimeException cause) {
+        abort = cause;
+        return cause;
+    }
+
+    private void throwIfAborted() {
+        if (abort != null) {
+            throw abort;
+        }
+    }
+
+    void requireInside() {
+        if (hasEnded) {
+            throw new IllegalStateException(
+                    "the body has returned: a transaction or snapshot cannot be used after it");
+        }
+        if (!owner.equals(Thread.currentThread())) {
+            throw new IllegalStateException(
+                    "only the thread of its body may use a transaction or snapshot");
+        }
+        throwIfAborted();
+    }
+
+    void requireActive(Service<?, ?, ?> service, int version) {
+        if (version > 1 && !versions.isActive(service.name(), version)) {
+            throw abort(new InactiveVersion(service.name(), version));
+        }
+    }
+}

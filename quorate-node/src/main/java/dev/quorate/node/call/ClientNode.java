@@ -1,0 +1,80 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The node on which an application calls transactions and snapshots.
+///
+/// @param machines what it hosts
+public record ClientNode(
+        NodeId id,
+        TransactionRunner runner,
+        Scheduler scheduler,
+        Function<GroupId, ReplicatedGroup> groups,
+        StateMachineFactory machines,
+        Versions versions) {
+    /// The versions of services that requests may use ([dev.quorate.service.Since]).
+    public interface Versions {
+        /// For clusters whose nodes all run the same program.
+        Versions ALL =
+                new Versions() {
+                    @Override
+                    public boolean isActive(String service, int version) {
+                        return true;
+                    }
+
+                    @Override
+                    public void awaitActive(String service, int version, Duration limit) {}
+                };
+
+        /// Whether every node has the version.
+        boolean isActive(String service, int version);
+
+        /// Blocks until that is so.
+        ///
+        /// @throws RejectedException after the limit
+        void awaitActive(String service, int version, Duration limit);
+    }
+
+    Duration until(long endNanos) {
+        return Duration.ofNanos(Math.max(1, endNanos - scheduler.nanos()));
+    }
+
+    /// Blocks for a result, and throws a failure without a wrapper.
+    ///
+    /// @param late the exception after the limit
+    <R extends @Nullable Object> R await(
+            CompletableFuture<R> result, Duration limit, Supplier<RuntimeException> late) {
+        try {
+            return scheduler.get(result, limit);
+        } catch (InterruptedException _) {
+            result.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new UnknownException(
+                    "the thread was interrupted before the reply; a transaction may still commit");
+        } catch (TimeoutException _) {
+            result.cancel(false);
+            throw late.get();
+        } catch (ExecutionException | CompletionException failure) {
+            switch (Objects.requireNonNull(failure.getCause())) {
+                case RuntimeException cause -> throw cause;
+                case Error cause -> throw cause;
+                case Throwable cause -> throw new CompletionException(cause);
+            }
+        }
+    }
+}

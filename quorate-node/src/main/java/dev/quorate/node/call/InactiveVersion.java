@@ -1,0 +1,24 @@
+package dev.quorate.node.call;
+
+/// Ends a run that needs a version of a service which is not active yet. The call waits for it
+/// without locks, and runs the body again.
+final class InactiveVersion extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String service;
+    private final int version;
+
+    InactiveVersion(String service, int version) {
+        super(
+                "this run has ended, to wait for version " + version + " of service " + service,
+                null,
+                false,
+                false);
+        this.service = service;
+        this.version = version;
+    }
+
+    void await(ClientNode node, long endNanos) {
+        node.versions().awaitActive(service, version, node.until(endNanos));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorate.node.call;
+
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.Workspace;
+import dev.quorate.service.Service;
+import dev.quorate.service.WorkingKey;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The private state of a run: copies of services' keys, and the buffered commands of a state
+/// machine.
+final class KeyWorkspace implements Workspace {
+    private final SlotAccess access;
+    private final Map<Name, WorkingKey> keys = new LinkedHashMap<>();
+    private final List<SlotBytes> buffered = new ArrayList<>();
+    // one for each write of the present body
+    private final List<Runnable> undo = new ArrayList<>();
+
+    private record Name(String service, String key) {
+        int slot() {
+            return KeySlot.of(key.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    KeyWorkspace(SlotAccess access) {
+        this.access = access;
+    }
+
+    SlotAccess access() {
+        return access;
+    }
+
+    /// Locks and copies a key on first use.
+    WorkingKey copyOf(Service<?, ?, ?> service, String key) {
+        return keys.computeIfAbsent(
+                new Name(service.name(), key),
+                name ->
+                        new WorkingKey(
+                                service,
+                                key,
+                                access.read(
+                                        name.slot(), WorkingKey.fetching(service.name(), key))));
+    }
+
+    Bytes apply(WorkingKey copy, Bytes command, int version) {
+        Bytes answer = copy.apply(command, version, access.nextMicros());
+        undo.add(copy::undo);
+        return answer;
+    }
+
+    void buffer(int slot, Bytes command) {
+        access.lock(SlotSet.of(slot));
+        buffered.add(new SlotBytes(slot, command));
+        undo.add(buffered::removeLast);
+    }
+
+    @Override
+    public void savepoint() {
+        undo.clear();
+    }
+
+    @Override
+    public void rollBack() {
+        while (!undo.isEmpty()) {
+            undo.removeLast().run();
+        }
+    }
+
+    @Override
+    public List<SlotBytes> writes() {
+        List<SlotBytes> writes = new ArrayList<>();
+        keys.forEach((name, copy) -> {
+            Bytes update = copy.update();
+            if (update != null) {
+                writes.add(new SlotBytes(name.slot(), update));
+            }
+        });
+        writes.addAll(buffered);
+        return writes;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.NotYet;
+import dev.quorate.api.Outcome;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.node.Transaction;
+import dev.quorate.service.CommandRefused;
+import dev.quorate.service.Service;
+import dev.quorate.service.Services;
+import dev.quorate.service.WorkingKey;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The [Transaction] of one run of one body.
+final class OpenTransaction implements Transaction {
+    private final ClientNode node;
+    private final KeyWorkspace workspace;
+    private final Set<String> usedServices;
+    private final BodyScope scope;
+
+    /// @param usedServices receives the names of those that the body uses
+    OpenTransaction(ClientNode node, KeyWorkspace workspace, Set<String> usedServices) {
+        this.node = node;
+        this.workspace = workspace;
+        this.usedServices = usedServices;
+        scope = new BodyScope(node.versions());
+    }
+
+    <R extends @Nullable Object> R run(Function<Transaction, R> body) {
+        return scope.run(() -> body.apply(this));
+    }
+
+    @Override
+    public <C, Q extends @Nullable Object, A extends @Nullable Object> A write(
+            Service<C, Q, A> service, String key, C command) {
+        return use(
+                service,
+                key,
+                copy -> {
+                    int version = service.commands().versionOf(command);
+                    scope.requireActive(service, version);
+                    return workspace.apply(copy, service.commands().encode(command), version);
+                });
+    }
+
+    @Override
+    public void write(byte[] key, byte[] command) {
+        requireOwnMachine();
+        if (command.length == 0) {
+            throw new IllegalArgumentException("a command must not be empty");
+        }
+        workspace.buffer(KeySlot.of(key), Bytes.copyOf(command));
+    }
+
+    @Override
+    public <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
+            Service<C, Q, A> service, String key, Q query) {
+        return use(service, key, copy -> copy.query(service.queries().encode(query)));
+    }
+
+    @Override
+    public byte[] query(byte[] key, byte[] query) {
+        requireOwnMachine();
+        return workspace.access().read(KeySlot.of(key), Bytes.copyOf(query)).toByteArray();
+    }
+
+    /// Values pass their codecs both ways, so the body shares no object with the state.
+    private <C, Q extends @Nullable Object, A extends @Nullable Object> A use(
+            Service<C, Q, A> service, String key, Function<WorkingKey, Bytes> request) {
+        scope.requireInside();
+        if (!service.isTransactional()) {
+            throw new IllegalArgumentException(
+                    service
+                            + " cannot be used in a transaction: its state must implement"
+                            + " TransactionalState");
+        }
+        usedServices.add(service.name());
+        Bytes answer;
+        try {
+            answer = request.apply(workspace.copyOf(service, key));
+        } catch (CommandRefused refused) {
+            throw BodyScope.refusal(refused);
+        } catch (NotYet _) {
+            throw new IllegalStateException(
+                    service
+                            + " threw NotYet, but a locked key cannot change: wait with a plain"
+                            + " read before the transaction");
+        } catch (UnknownCommand unsupported) {
+            throw scope.abort(
+                    BodyScope.rejection(
+                            Outcome.Code.UNSUPPORTED, String.valueOf(unsupported.getMessage())));
+        } catch (UnloadableState broken) {
+            throw scope.abort(broken);
+        }
+        try {
+            return service.answers().decode(answer);
+        } catch (IllegalArgumentException malformed) {
+            throw scope.abort(malformed); // the command is applied, so the body must not continue
+        }
+    }
+
+    private void requireOwnMachine() {
+        scope.requireInside();
+        if (node.machines() instanceof Services) {
+            throw new IllegalStateException(
+                    "this node hosts services: pass the service to read and write, instead of"
+                        + " bytes");
+        }
+    }
+}

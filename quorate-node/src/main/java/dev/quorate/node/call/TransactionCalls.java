@@ -1,0 +1,232 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Transaction;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.service.Codec;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.Services;
+import dev.quorate.service.WorkingKey;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the transactions of an application. Thread-safe.
+public final class TransactionCalls {
+    /// One instance, so that jobs can share a run.
+    private static final Function<SlotAccess, KeyWorkspace> WORKSPACE = KeyWorkspace::new;
+
+    /// The runner ends each job soon after its deadline; this covers a node that has failed.
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private final ClientNode node;
+    private final List<String> hosted;
+
+    /// The services that each body has used so far. Declared keys name no service, and only these
+    /// are fetched with the locks; all hosted ones at first.
+    private final ClassValue<Set<String>> usedByBody = new UsedServices();
+
+    private static final class UsedServices extends ClassValue<Set<String>> {
+        @Override
+        protected Set<String> computeValue(Class<?> body) {
+            return new CopyOnWriteArraySet<>();
+        }
+    }
+
+    /// Creates the calls of a node.
+    public TransactionCalls(ClientNode node) {
+        this.node = node;
+        hosted =
+                node.machines() instanceof Services services ? services.transactional() : List.of();
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transact].
+    public <R extends @Nullable Object> R run(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        return await(start(keys, body, deadline), deadline);
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactAsync].
+    public <R extends @Nullable Object> CompletableFuture<R> runAsync(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        CompletableFuture<R> result = start(keys, body, deadline);
+        return GivingUp.on(result, result.whenCompleteAsync((_, _) -> {}, node.scheduler()::spawn));
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<R> start(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        Set<String> used = usedByBody.get(body.getClass());
+        return new Call<R>(
+                        declare(keys, used),
+                        workspace -> new OpenTransaction(node, workspace, used).run(body),
+                        deadline)
+                .start();
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactOnce].
+    public <R extends @Nullable Object> R runOnce(
+            RequestId id,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        Set<String> used = usedByBody.get(body.getClass());
+        Declared declared = declare(keys, used);
+        int slot = declared.firstSlot();
+        declared.reads().add(TransactionJob.keptResultQuery(id, slot));
+        AtomicBoolean isFirst = new AtomicBoolean();
+        Function<KeyWorkspace, Bytes> once =
+                workspace -> {
+                    Bytes kept = workspace.access().keptResult(id, slot);
+                    isFirst.set(kept == null);
+                    if (kept == null) {
+                        kept = resultOf(workspace, used, codec, body).encode();
+                        workspace.access().keepResult(id, slot, kept);
+                    }
+                    return kept;
+                };
+        Bytes kept;
+        try {
+            kept = await(new Call<>(declared, once, deadline).start(), deadline);
+        } catch (RejectedException rejected) {
+            if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
+                throw rejected;
+            }
+            throw new UnknownException(
+                    rejected.outcome().sentence()
+                            + "; an earlier call with this id may have committed");
+        }
+        return codec.decode(BodyScope.valueOf(kept));
+    }
+
+    private <R extends @Nullable Object> ServiceAnswer resultOf(
+            KeyWorkspace workspace,
+            Set<String> used,
+            Codec<R> codec,
+            Function<Transaction, R> body) {
+        try {
+            Bytes encoded = codec.encode(new OpenTransaction(node, workspace, used).run(body));
+            var _ = codec.decode(encoded); // fails before the commit, and not after it
+            return new ServiceAnswer.Value(encoded);
+        } catch (RejectedException rejected) {
+            if (rejected.outcome().code() != Outcome.Code.REFUSED) {
+                throw rejected;
+            }
+            workspace.rollBack();
+            return new ServiceAnswer.Refused(rejected.outcome().sentence());
+        }
+    }
+
+    private <R extends @Nullable Object> R await(CompletableFuture<R> result, Duration deadline) {
+        return node.await(
+                result,
+                deadline.plus(GRACE),
+                () ->
+                        new UnknownException(
+                                "the transaction has no outcome long after its deadline"));
+    }
+
+    private record Declared(int firstSlot, SlotSet slots, List<SlotBytes> reads) {}
+
+    private Declared declare(List<byte[]> keys, Set<String> used) {
+        BodyScope.requireOutside();
+        if (keys.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a transaction needs at least one key: declare those that it uses");
+        }
+        Collection<String> services = used.isEmpty() ? hosted : used;
+        int[] slots = new int[keys.size()];
+        List<SlotBytes> reads = new ArrayList<>();
+        for (int i = 0; i < slots.length; i++) {
+            slots[i] = KeySlot.of(keys.get(i));
+            for (String service : services) {
+                reads.add(
+                        new SlotBytes(
+                                slots[i],
+                                WorkingKey.fetching(
+                                        service, new String(keys.get(i), StandardCharsets.UTF_8))));
+            }
+        }
+        return new Declared(slots[0], SlotSet.of(slots), reads);
+    }
+
+    /// One call, which is usually one job.
+    private final class Call<R extends @Nullable Object> {
+        private final Declared declared;
+        private final Function<KeyWorkspace, R> body;
+        private final long endNanos;
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+
+        Call(Declared declared, Function<KeyWorkspace, R> body, Duration deadline) {
+            this.declared = declared;
+            this.body = body;
+            endNanos = node.scheduler().nanos() + deadline.toNanos();
+        }
+
+        CompletableFuture<R> start() {
+            // the queries of a state machine would not see the buffered writes of other bodies
+            submit(
+                    node.machines() instanceof Services
+                            ? TransactionJob.Mode.SHARED
+                            : TransactionJob.Mode.ALONE);
+            return result;
+        }
+
+        private void submit(TransactionJob.Mode mode) {
+            if (result.isDone()) {
+                return;
+            }
+            CompletableFuture<R> job =
+                    node.runner()
+                            .run(
+                                    new TransactionJob<KeyWorkspace, R>(
+                                            mode,
+                                            declared.firstSlot(),
+                                            declared.slots(),
+                                            declared.reads(),
+                                            WORKSPACE,
+                                            body,
+                                            node.until(endNanos)));
+            var _ = GivingUp.on(job, result);
+            var _ =
+                    job.whenComplete((value, failure) -> {
+                        switch (failure) {
+                            case null -> result.complete(value);
+                            case InactiveVersion version ->
+                                    node.scheduler().spawn(() -> submitAfter(version, mode));
+                            // another body of the run may have caused it
+                            case UnloadableState _ when mode == TransactionJob.Mode.SHARED ->
+                                    submit(TransactionJob.Mode.ALONE);
+                            default -> result.completeExceptionally(failure);
+                        }
+                    });
+        }
+
+        private void submitAfter(InactiveVersion version, TransactionJob.Mode mode) {
+            try {
+                version.await(node, endNanos);
+                submit(mode);
+            } catch (RuntimeException failure) {
+                result.completeExceptionally(failure);
+            }
+        }
+    }
+}

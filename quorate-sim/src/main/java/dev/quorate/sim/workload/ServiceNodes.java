@@ -1,0 +1,202 @@
+package dev.quorate.sim.workload;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.core.NodeEffect;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.SteppedNode;
+import dev.quorate.node.Transaction;
+import dev.quorate.node.TransactionClient;
+import dev.quorate.node.UnknownException;
+import dev.quorate.service.Codec;
+import dev.quorate.service.Services;
+import dev.quorate.sim.ServiceSimulation.Reply;
+import dev.quorate.sim.SimApplication;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimScheduler;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.sim.world.SimClock;
+import dev.quorate.sim.world.World;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.RequestId;
+import dev.quorate.wire.PeerMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The client side of the nodes that host services. Runs transactions and snapshots there, and
+/// again on any node until they have a result.
+public final class ServiceNodes implements SimApplication {
+    /// Above the ids of the [RequestClient], and those of earlier processes.
+    private static final int REQUEST_ID_BITS = 32;
+
+    private static final long RETRY_NANOS = 30_000_000;
+
+    private final SimCluster cluster;
+    private final World world;
+    private final Services services;
+    private final TreeMap<NodeId, Running> processes = new TreeMap<>();
+    private long starts;
+    private int open;
+    private String lastFailure = "none";
+
+    private record Running(SimScheduler scheduler, SteppedNode node, TransactionClient client) {}
+
+    /// Encodes a result as its number, so that a model needs no codec.
+    private static final class Numbered<R extends @Nullable Object> implements Codec<R> {
+        private final List<R> results = new ArrayList<>();
+
+        @Override
+        public Bytes encode(R value) {
+            results.add(value);
+            return new BytesWriter().i32(results.size() - 1).finish();
+        }
+
+        @Override
+        public R decode(Bytes encoded) {
+            return results.get(new BytesReader(encoded).i32());
+        }
+    }
+
+    public ServiceNodes(SimCluster cluster, World world, Services services) {
+        this.cluster = cluster;
+        this.world = world;
+        this.services = services;
+    }
+
+    <R extends @Nullable Object> void transact(
+            List<String> keys, Function<Transaction, R> body, Consumer<Reply<R>> then) {
+        RequestId id =
+                RequestId.create(SimClock.trueMicros(world.nowNanos()) / 1_000, cluster.random());
+        Codec<R> codec = new Numbered<>();
+        open++;
+        call(
+                client -> {
+                    try {
+                        return new Reply.Value<R>(client.transactOnce(id, keys, codec, body));
+                    } catch (RejectedException refused) {
+                        return new Reply.Refusal<R>(refused.outcome().sentence());
+                    }
+                },
+                then);
+    }
+
+    <R extends @Nullable Object> void snapshot(
+            Function<ClusterSnapshot, R> body, Consumer<R> then) {
+        open++;
+        call(client -> client.snapshot(body), then);
+    }
+
+    private <R extends @Nullable Object> void call(
+            Function<TransactionClient, R> operation, Consumer<R> then) {
+        Runnable retry = () -> cluster.after(RETRY_NANOS, () -> call(operation, then));
+        if (processes.isEmpty()) {
+            retry.run();
+            return;
+        }
+        Running process = cluster.random().pick(List.copyOf(processes.values()));
+        process.scheduler()
+                .spawn(() -> {
+                    try {
+                        R result = operation.apply(process.client());
+                        cluster.after(
+                                0,
+                                () -> {
+                                    open--;
+                                    then.accept(result);
+                                });
+                    } catch (RuntimeException | Error failure) {
+                        lastFailure = failure.toString();
+                        if (!process.scheduler().isUp() || isTransient(failure)) {
+                            retry.run();
+                        } else {
+                            cluster.after(
+                                    0,
+                                    () -> {
+                                        throw new AssertionError(
+                                                "a body has failed: " + failure, failure);
+                                    });
+                        }
+                    }
+                });
+    }
+
+    private static boolean isTransient(Throwable failure) {
+        return failure instanceof UnknownException
+                || (failure instanceof RejectedException rejected
+                        && rejected.outcome().code() != Outcome.Code.REFUSED
+                        && rejected.outcome().code() != Outcome.Code.QUERY_FAILED);
+    }
+
+    /// The calls without a result; empty if there are none.
+    public String unfinished() {
+        return open == 0 ? "" : open + " calls; the last failure: " + lastFailure;
+    }
+
+    /// Ends the threads of blocking operations.
+    public void close() {
+        processes.values().forEach(process -> process.scheduler().crash());
+    }
+
+    @Override
+    public void started(NodeId id, MetadataView view) {
+        SimScheduler scheduler = new SimScheduler(cluster, id, () -> {});
+        SteppedNode node =
+                new SteppedNode(
+                        cluster.id(),
+                        id,
+                        scheduler,
+                        scheduler::post,
+                        ++starts << REQUEST_ID_BITS,
+                        List.of());
+        processes.put(id, new Running(scheduler, node, node.newTransactionClient(services)));
+        node.accept(new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
+    }
+
+    @Override
+    public void effect(NodeId id, NodeEffect effect) {
+        Running process = processes.get(id);
+        if (process != null) {
+            process.node().accept(effect);
+        }
+    }
+
+    @Override
+    public void crashed(NodeId id) {
+        Objects.requireNonNull(processes.remove(id)).scheduler().crash();
+    }
+
+    @Override
+    public boolean delays(NodeId from, NodeId to, PeerMessage message) {
+        return false;
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return world.machines.create(group);
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return world.machines.snapshotHash(snapshot);
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return services.versionOf(command);
+    }
+
+    /// The services that transactions may change.
+    List<String> transactional() {
+        return services.transactional();
+    }
+}

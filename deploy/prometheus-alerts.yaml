@@ -17,6 +17,10 @@ groups:
       - alert: QuorateReplicasDiffer
         expr: max by (job, group, replicas) (quorate_replica_mismatch) > 0
         annotations: {summary: "Replicas of group {{ $labels.group }} differ ({{ $labels.replicas }}): run quorate check"}
+      - alert: QuorateTransactionsInDoubt
+        expr: sum by (job) (quorate_transaction_locks_in_doubt) > 0
+        for: 1m
+        annotations: {summary: "Transactions in doubt keep slots locked: run quorate transactions"}
       - alert: QuorateDiskSpace
         expr: quorate_disk_free_bytes < 10e9
         for: 5m

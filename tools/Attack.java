@@ -1,4 +1,4 @@
-import dev.quorate.kvsim.StoreScenario;
+import dev.quorate.kvsim.StoreSimMain;
 import dev.quorate.sim.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,7 +142,14 @@ final class Attack {
 
     private void simulateOne(String label, long firstSeed, int seeds) throws IOException {
         Scenario ofRaft = Scenario.named(label).orElse(null);
-        LongConsumer run = ofRaft == null ? StoreScenario.named(label)::run : ofRaft::run;
+        LongConsumer run =
+                ofRaft == null
+                        ? StoreSimMain.scenarios().stream()
+                                        .filter(one -> one.label().equals(label))
+                                        .findFirst()
+                                        .orElseThrow()
+                                ::run
+                        : ofRaft::run;
         for (String line :
                 Files.readAllLines(
                         Path.of("../quorate-kv-sim/src/test/resources/regressions.txt"))) {

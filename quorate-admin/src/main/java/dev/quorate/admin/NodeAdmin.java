@@ -18,6 +18,7 @@ import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
 import dev.quorate.admin.http.SecurityService;
 import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.admin.http.UpgradeService;
 import dev.quorate.admin.http.UsersService;
 import dev.quorate.admin.http.VShardsDocument;
@@ -170,6 +171,11 @@ public final class NodeAdmin implements AutoCloseable {
         @Override
         public VShardsDocument vshards() {
             return VShardsDocument.of(node.view(), node.load());
+        }
+
+        @Override
+        public TransactionsDocument transactions() {
+            return TransactionsDocument.of(node);
         }
 
         @Override

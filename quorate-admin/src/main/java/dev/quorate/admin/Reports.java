@@ -92,6 +92,7 @@ final class Reports {
                 disk,
                 archive,
                 quorate.checks().overview().groups(),
+                quorate.transactionStatus(),
                 security == null ? null : security.report().certificate().notAfter());
     }
 

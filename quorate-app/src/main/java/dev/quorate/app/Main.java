@@ -22,6 +22,7 @@ import dev.quorate.app.cli.SlowLogCommand;
 import dev.quorate.app.cli.StartCommand;
 import dev.quorate.app.cli.StatusCommand;
 import dev.quorate.app.cli.TokenCommand;
+import dev.quorate.app.cli.TransactionsCommand;
 import dev.quorate.app.cli.TransferCommand;
 import dev.quorate.app.cli.UpgradeCommand;
 import dev.quorate.app.cli.UserCommand;
@@ -72,6 +73,7 @@ public final class Main implements Runnable {
                     RebalanceCommand.class,
                     WhyCommand.class,
                     SlowLogCommand.class,
+                    TransactionsCommand.class,
                     DebugCommand.class,
                     WhatIfCommand.class,
                     InitCommand.class,

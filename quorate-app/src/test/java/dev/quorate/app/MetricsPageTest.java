@@ -74,7 +74,7 @@ class MetricsPageTest {
         String page = Files.readString(PAGE);
         String alerts = Files.readString(Path.of("..", "deploy", "prometheus-alerts.yaml"));
         assertThat(Pattern.compile("\\| `(.+ [<>=]+ .+)` \\|").matcher(page).results())
-                .hasSize(8)
+                .hasSize(9)
                 .allSatisfy(found -> assertThat(alerts).contains(found.group(1)));
     }
 }

@@ -34,7 +34,11 @@ class RollingUpgradeIT {
             throws Exception {
         try (Fleet fleet =
                 new Fleet(directory, release.program(), "--groups", Integer.toString(GROUPS))) {
+            List<String> plain = new ArrayList<>();
             for (int i = 1; i <= Fleet.NODES; i++) {
+                if (release == ReleasedVersion.SECOND) {
+                    plain.add(fleet.addPlainPort(i));
+                }
                 fleet.launch(i, release.program());
             }
             for (int i = 1; i <= Fleet.NODES; i++) {
@@ -42,7 +46,11 @@ class RollingUpgradeIT {
             }
             print("the released build has founded a cluster");
             try (JedisCluster jedis = Clusters.jedis(fleet.ready());
-                    Load load = new Load(jedis, "upgrade:", 4)) {
+                    Load load = new Load(jedis, "upgrade:", 4);
+                    RedisBank bank = new RedisBank()) {
+                // transfers between slots are refused until the upgrade is finalized
+                plain.forEach(port -> bank.start(RedisBank.Role.MULTI, port));
+                bank.awaitMore(3);
                 load.awaitMore(100);
                 upgradeEachNode(fleet, load, release);
                 returnAndUpgradeAgain(fleet, load, release);
@@ -50,6 +58,11 @@ class RollingUpgradeIT {
                 assertThat(upgrade(fleet, "finalize")).contains("older builds are refused");
                 load.awaitMore(100);
                 verifyEachNode(fleet, load);
+                for (String port : plain) {
+                    bank.start(RedisBank.Role.SCRIPT, port);
+                    bank.start(RedisBank.Role.AUDIT, port);
+                }
+                bank.awaitMore(20);
                 fleet.run(1, "check").expect(0);
             }
             verifyThatTheReleasedBuildIsRefused(fleet, release);

@@ -98,30 +98,43 @@ public sealed interface ExportRequest {
     /// @param isKnown false if the recording was lost, because the node has restarted or another
     ///   one answers
     /// @param hasReceived whether the group owns or owned a vShard that has moved
-    /// @param missedMicros log time of the first entry that was not recorded, because there was no
-    ///   memory left; [Long#MAX_VALUE] if there is none
+    /// @param missedMicros log time from which on changes are missing, because there was no memory
+    ///   left; [Long#MAX_VALUE] if there is none
     /// @param next number of the row after the last one here
     /// @param end number of the next row that will be written
+    /// @param appliedMicros log time of the last applied entry; 0 from an earlier release
+    /// @param closedMicros rows from `end` on have a later time (rule R33); 0 from an earlier
+    ///   release
     record Changes(
             boolean isKnown,
             boolean hasReceived,
             long missedMicros,
             long next,
             long end,
-            Bytes rows) {
-        public static final Changes UNKNOWN = new Changes(false, false, 0, 0, 0, Bytes.EMPTY);
+            Bytes rows,
+            long appliedMicros,
+            long closedMicros) {
+        public static final Changes UNKNOWN = new Changes(false, false, 0, 0, 0, Bytes.EMPTY, 0, 0);
 
         /// Encodes the answer.
         public Bytes encode() {
             BytesWriter out = new BytesWriter().u8(isKnown ? 1 : 0).u8(hasReceived ? 1 : 0);
-            return out.i64(missedMicros).i64(next).i64(end).bytes(rows).finish();
+            out.i64(missedMicros).i64(next).i64(end).bytes(rows);
+            return out.i64(appliedMicros).i64(closedMicros).finish();
         }
 
         /// Decodes an answer.
         public static Changes decode(Bytes answer) {
             BytesReader in = new BytesReader(answer);
             return new Changes(
-                    in.below(2) == 1, in.below(2) == 1, in.i64(), in.i64(), in.i64(), in.bytes());
+                    in.below(2) == 1,
+                    in.below(2) == 1,
+                    in.i64(),
+                    in.i64(),
+                    in.i64(),
+                    in.bytes(),
+                    in.hasMore() ? in.i64() : 0,
+                    in.hasMore() ? in.i64() : 0);
         }
     }
 

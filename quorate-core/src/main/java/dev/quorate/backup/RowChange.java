@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A row of a vShard that was written or removed, as an archive keeps it.
 ///
-/// @param micros log time of the entry
+/// @param micros log time of the entry, or of the transaction that it is a part of
 /// @param row its key without group and generation: the same in every group
 /// @param value null if it was removed
 public record RowChange(long micros, Bytes row, @Nullable Bytes value) {

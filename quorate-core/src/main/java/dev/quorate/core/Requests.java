@@ -8,7 +8,10 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
 import dev.quorate.raft.RaftEffect;
+import dev.quorate.transaction.LockStatusQuery;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.util.ArrayDeque;
@@ -128,7 +131,17 @@ final class Requests {
     }
 
     private void routeHere(Request request, GroupReplica group) {
-        if (request.kind() == Kind.READ) {
+        if (request.kind() == Kind.READ && request.payload().equals(LockStatusQuery.QUERY)) {
+            Bytes status =
+                    LockStatusQuery.encode(
+                            group.locks() instanceof GroupLocks locks
+                                    ? locks.describe(turn.now().nanos())
+                                    : null);
+            answer(
+                    request,
+                    new Outcome.Applied(
+                            group.id(), LogPosition.ZERO, 0, Outcome.Served.LOCAL, status));
+        } else if (request.kind() == Kind.READ) {
             group.read(request);
         } else if (!group.raft().takesProposals()) {
             request.parked(turn.now().nanos());

@@ -61,8 +61,9 @@ final class OwnerRepair {
 
     /// Adds the steps to the logs.
     ///
+    /// @param locks has ended all locks
     /// @return the result for each vShard, ascending
-    List<VShardFinding> run() {
+    List<VShardFinding> run(LockRepair locks) {
         tails.keySet().forEach(this::endPause);
         Map<VShardId, ShardChange.Receive> ownerless = new TreeMap<>();
         for (VShardId vshard : VShardId.all()) {
@@ -70,10 +71,14 @@ final class OwnerRepair {
             ShardChange.Receive receive = new ShardChange.Receive(vshard, epoch, 2);
             if (claim == null) {
                 ownerless.put(vshard, receive);
-            } else if (tails.containsKey(claim.group())) {
-                findings.add(new VShardFinding(vshard, claim.group(), claim.certainMicros(), null));
+                continue;
+            }
+            long certainMicros =
+                    Math.min(claim.certainMicros(), locks.certainMicros(claim.group(), vshard));
+            if (tails.containsKey(claim.group())) {
+                findings.add(new VShardFinding(vshard, claim.group(), certainMicros, null));
             } else {
-                adopt(receive, data.salvage(claim, receive));
+                adopt(receive, data.salvage(claim.group(), certainMicros, receive));
             }
         }
         Map<VShardId, SurvivingData.Salvage> copies = data.olderCopies(ownerless);

@@ -12,11 +12,13 @@ import java.util.List;
 /// @param extensions none if there is nothing to recover
 /// @param dropped replicas of groups whose creation group 0 has lost; their data is copied to other
 ///   groups
+/// @param locks the grants and open commits, which the extensions end
 public record RecoveryDecision(
         RecoveryPlan plan,
         List<VShardFinding> vshards,
         List<LogExtension> extensions,
-        List<Dropped> dropped) {
+        List<Dropped> dropped,
+        List<LockFinding> locks) {
     /// A replica that ends.
     public record Dropped(GroupId group, Member member) {}
 
@@ -24,6 +26,22 @@ public record RecoveryDecision(
         vshards = List.copyOf(vshards);
         extensions = List.copyOf(extensions);
         dropped = List.copyOf(dropped);
+        locks = List.copyOf(locks);
+    }
+
+    /// A decision without findings about locks.
+    public RecoveryDecision(
+            RecoveryPlan plan,
+            List<VShardFinding> vshards,
+            List<LogExtension> extensions,
+            List<Dropped> dropped) {
+        this(plan, vshards, extensions, dropped, List.of());
+    }
+
+    /// Whether a transaction may have its writes in only some of its groups afterwards. Also one
+    /// that is not among the [#locks]: a group may have lost all its entries.
+    public boolean mayHavePartialTransactions() {
+        return vshards.stream().anyMatch(found -> found.certainMicros() != VShardFinding.COMPLETE);
     }
 
     /// Whether anything is to be changed.

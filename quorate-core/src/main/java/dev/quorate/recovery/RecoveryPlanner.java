@@ -133,12 +133,23 @@ final class RecoveryPlanner {
         Map<GroupId, LogTail> tails = new TreeMap<>();
         List<MetadataEntry> entries = new ArrayList<>();
         List<VShardFinding> vshards = asRouted(data);
+        List<LockFinding> locks = List.of();
         if (mayHaveMoved) {
             plan.findings().stream()
                     .skip(1)
                     .forEach(found -> tails.put(found.group(), tail(plan, found)));
+            LockRepair unlocking = data.lockRepair();
+            locks =
+                    unlocking.run((group, step) -> {
+                        if (tails.get(group) instanceof LogTail tail) {
+                            data.state(group)
+                                    .apply(tail.add(Entry.Kind.SESSION_COMMAND, step.encode()));
+                        } else {
+                            data.applyUnlogged(group, step.encode(), lastMicros());
+                        }
+                    });
             OwnerRepair repair = new OwnerRepair(view, data, tails, zero.nextIndex());
-            vshards = repair.run();
+            vshards = repair.run(unlocking);
             endOperations(entries);
             for (VShardId vshard : repair.reassigned()) {
                 entries.add(
@@ -159,7 +170,11 @@ final class RecoveryPlanner {
         }
         tails.put(GroupId.METADATA, zero);
         return new RecoveryDecision(
-                plan, vshards, tails.values().stream().map(LogTail::extension).toList(), dropped);
+                plan,
+                vshards,
+                tails.values().stream().map(LogTail::extension).toList(),
+                dropped,
+                locks);
     }
 
     /// The data groups of the plan, and those that only the survivors have.
@@ -193,13 +208,16 @@ final class RecoveryPlanner {
                         .filter(one -> one.group().equals(found.group()))
                         .findFirst()
                         .orElse(null);
-        long lastMicros =
-                replicas.stream()
-                        .mapToLong(one -> one.stored().log().lastStampMicros())
-                        .max()
-                        .orElse(0);
+
         GroupInfo info = Objects.requireNonNull(view.routing().group(found.group()));
-        return new LogTail(found, step, RecoveryPlan.of(info, replicas), lastMicros);
+        return new LogTail(found, step, RecoveryPlan.of(info, replicas), lastMicros());
+    }
+
+    private long lastMicros() {
+        return replicas.stream()
+                .mapToLong(one -> one.stored().log().lastStampMicros())
+                .max()
+                .orElse(0);
     }
 
     private void endOperations(List<MetadataEntry> entries) {

@@ -6,11 +6,14 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.backup.PieceLoads;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.shard.ShardTable;
+import dev.quorate.transaction.LockTable;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +26,6 @@ import java.util.function.Predicate;
 /// The state of a surviving replica after entries of its log, on a scratch machine.
 final class ReplayedReplica implements AutoCloseable {
     private static final int PIECE_BYTES = 256 << 10;
-
-    /// The attempt under which a restore closes a vShard, which leaves its data.
-    private static final long CLOSED_BY_RESTORE = 1;
 
     private final SessionedMachine state;
     private final Predicate<VShardId> isFoundedHere;
@@ -100,6 +100,21 @@ final class ReplayedReplica implements AutoCloseable {
         return state.machine() instanceof ShardedStateMachine sharded && sharded.isMovable();
     }
 
+    LockTable locks() {
+        return state.locks() instanceof MachineLocks locks
+                ? locks.table()
+                : new LockTable(List.of());
+    }
+
+    /// The log time up to which no transaction has writes to a vShard outstanding (rule R33).
+    long closedMicros(VShardId vshard) {
+        return locks().holders(SlotSet.ofVShards(List.of(vshard))).stream()
+                .filter(grant -> grant.attempt().writes())
+                .mapToLong(grant -> grant.stampMicros() - 1)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     ShardTable shards() {
         return state.shards();
     }
@@ -111,9 +126,8 @@ final class ReplayedReplica implements AutoCloseable {
 
     /// Whether the state's records make it the owner of a vShard.
     boolean owns(VShardId vshard) {
-        ShardRow row = shards().row(vshard);
         return shards().isReadable(List.of(vshard), isFoundedHere)
-                || (row != null && row.holdsCopy(row.epoch(), CLOSED_BY_RESTORE, 0));
+                || shards().isClosedByRestore(vshard);
     }
 
     /// The steps that load a vShard's data into another group.

@@ -5,9 +5,13 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.LockTable;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -38,6 +42,7 @@ final class SurvivingData implements AutoCloseable {
     private final Map<GroupId, Long> certain = new TreeMap<>();
     private final Map<GroupId, ReplayedReplica> states = new TreeMap<>();
     private long roomBytes;
+    private int unlogged;
     private boolean isForeign;
 
     /// @param groups all data groups, also those that group 0 does not list
@@ -107,6 +112,32 @@ final class SurvivingData implements AutoCloseable {
         return certain.getOrDefault(group, 0L);
     }
 
+    /// The repair of the replayed groups' locks.
+    LockRepair lockRepair() {
+        Map<GroupId, LockTable> tables = new TreeMap<>();
+        states.forEach((group, state) -> tables.put(group, state.locks()));
+        return new LockRepair(
+                tables,
+                group -> certainMicros(group) == VShardFinding.COMPLETE,
+                home ->
+                        claim(home) instanceof Claim claim
+                                && claim.certainMicros() == VShardFinding.COMPLETE);
+    }
+
+    /// Applies a step to a group that does not continue, for the copies of its vShards.
+    void applyUnlogged(GroupId group, Bytes step, long lastMicros) {
+        LogPosition last = Objects.requireNonNull(finding(group).best()).last();
+        unlogged++;
+        state(group)
+                .apply(
+                        new Entry(
+                                last.term(),
+                                last.index() + unlogged,
+                                lastMicros + unlogged,
+                                Entry.Kind.SESSION_COMMAND,
+                                step));
+    }
+
     /// The highest epoch that any group has recorded.
     long lastEpoch() {
         return states.values().stream()
@@ -150,9 +181,9 @@ final class SurvivingData implements AutoCloseable {
     }
 
     /// Copies a vShard from a group that does not continue.
-    Salvage salvage(Claim claim, ShardChange.Receive into) {
-        NodeId node = Objects.requireNonNull(finding(claim.group()).best()).node();
-        return new Salvage(node, claim.certainMicros(), state(claim.group()).copy(into, this::use));
+    Salvage salvage(GroupId group, long certainMicros, ShardChange.Receive into) {
+        NodeId node = Objects.requireNonNull(finding(group).best()).node();
+        return new Salvage(node, certainMicros, state(group).copy(into, this::use));
     }
 
     private GroupFinding finding(GroupId group) {
@@ -194,7 +225,9 @@ final class SurvivingData implements AutoCloseable {
                                 long micros =
                                         Math.min(
                                                 certainMicros(replica.group()),
-                                                replica.stampMicros(survivors, index));
+                                                Math.min(
+                                                        state.closedMicros(vshard),
+                                                        replica.stampMicros(survivors, index)));
                                 found.compute(
                                         vshard,
                                         (_, before) ->

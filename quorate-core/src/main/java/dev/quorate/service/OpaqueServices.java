@@ -1,16 +1,19 @@
 package dev.quorate.service;
 
-import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The machine of a group of services, without their classes: for `quorate recover`. It follows
-/// which vShards the group owns, which no result of a service affects, and has none of the data.
-public final class OpaqueServices implements ShardedStateMachine {
+/// which vShards the group owns and which slots are locked, which no result of a service affects,
+/// and has none of the data.
+public final class OpaqueServices implements TransactionalStateMachine {
     /// Keeps the records of ownership, and reads saved states.
     private final ServiceMachine records = new ServiceMachine(List.of());
 
@@ -31,6 +34,7 @@ public final class OpaqueServices implements ShardedStateMachine {
     public List<Bytes> apply(List<Command> commands) {
         List<Command> emptied = new ArrayList<>();
         for (Command one : commands) {
+
             if (!one.command().isEmpty() && !isCommand(one.command())) {
                 throw new UnknownCommand("entry " + one.index() + " is not a command of a service");
             }
@@ -61,8 +65,22 @@ public final class OpaqueServices implements ShardedStateMachine {
     }
 
     @Override
-    public List<VShardId> vshardsOfQuery(Bytes query) {
-        return List.of();
+    public SlotSet slotsOf(Bytes command) {
+        return records.slotsOf(command);
+    }
+
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        return SlotSet.NONE;
+    }
+
+    /// Nothing reads the kept rows of a replay again, so the step needs no effect here.
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        if (!step.writes().stream().allMatch(KeyUpdate::isOne)) {
+            throw new UnknownCommand("a transaction has a write that is not for a service");
+        }
+        return Bytes.EMPTY;
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class MachineLocks {
     /// The same for a step of a move.
     @Nullable EntryResult admit(ShardChange change) {
         written(SlotSet.ofVShards(List.of(change.vshard())));
-        return table.isEmpty() ? null : TransactionRules.holdsBack(table, change);
+        return table.isEmpty() ? null : TransactionRules.holdsBack(table, shards, change);
     }
 
     private void written(SlotSet slots) {

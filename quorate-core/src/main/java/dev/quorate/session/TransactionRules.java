@@ -65,7 +65,7 @@ final class TransactionRules {
     }
 
     /// Why a step of a move or backup must wait for transactions; null if it need not.
-    static @Nullable EntryResult holdsBack(LockTable locks, ShardChange change) {
+    static @Nullable EntryResult holdsBack(LockTable locks, ShardTable shards, ShardChange change) {
         ShardChange step = change.step();
         if (step instanceof ShardChange.Pause pause) {
             boolean wouldTear =
@@ -77,7 +77,7 @@ final class TransactionRules {
         boolean takesAway =
                 step instanceof ShardChange.Freeze
                         || step instanceof ShardChange.HandOverUnchanged
-                        || step instanceof ShardChange.Restore;
+                        || (step instanceof ShardChange.Restore restore && shards.closes(restore));
         SlotSet slots = SlotSet.ofVShards(List.of(step.vshard()));
         boolean isInUse = !locks.holders(slots).isEmpty() || locks.isHome(step.vshard());
         return takesAway && isInUse ? new EntryResult.Locked(slots) : null;
@@ -170,7 +170,9 @@ final class TransactionRules {
         List<Stage> stages = locks.stagesOf(grant);
         GrantWrites committed =
                 GrantWrites.decode(
-                        finish.timeMicros() == 0 ? Bytes.EMPTY : joined(stages, finish.writes()));
+                        finish.timeMicros() == 0 || !finish.isCompleteWith(stages.size())
+                                ? Bytes.EMPTY
+                                : joined(stages, finish.writes()));
         if (committed.commands().isEmpty()) {
             stages.forEach(stage -> write(stage.cleanUp()));
         }
@@ -201,8 +203,11 @@ final class TransactionRules {
         return Bytes.wrap(whole.array());
     }
 
+    /// A home that a restore has closed still decides: the restore waits for the locks of other
+    /// vShards.
     private EntryResult atHome(Attempt attempt, Supplier<Verdict> decision) {
         return shards.notWritable(List.of(attempt.home())) == null
+                        || shards.isClosedByRestore(attempt.home())
                 ? answer(decision.get())
                 : EntryResult.Moved.of(attempt.home());
     }

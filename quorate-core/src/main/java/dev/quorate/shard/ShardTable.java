@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// The vShards of a group that have moved or are moving, and the decision on each [ShardChange].
 /// Depends only on the group's log (rule R17).
 public final class ShardTable {
+    /// The attempt under which a restore closes a vShard; those of moves are higher.
+    private static final long CLOSED_BY_RESTORE = 1;
+
     /// @param leftover the machine's answer to the last removal of data: empty if nothing is left
     private record Kept(ShardRow row, Bytes leftover) {
         boolean isClean() {
@@ -170,6 +173,17 @@ public final class ShardTable {
             }
         }
         return true;
+    }
+
+    /// Whether this step of a restore would close its vShard, and is neither a repetition nor late.
+    public boolean closes(ShardChange.Restore change) {
+        return restore(row(change.vshard()), change).next() != null;
+    }
+
+    /// Whether a restore has closed a vShard of this group, and not removed its data yet.
+    public boolean isClosedByRestore(VShardId vshard) {
+        ShardRow row = row(vshard);
+        return row != null && row.holdsCopy(row.epoch(), CLOSED_BY_RESTORE, 0);
     }
 
     /// A vShard that was given away and still has data here; null if there is none.
@@ -394,7 +408,12 @@ public final class ShardTable {
                         || (change.epoch() > row.epoch()
                                 && (row.state() == OWNED || row.state() == RECEIVING));
         return mayBegin
-                ? to(receiving(new ShardChange.Receive(change.vshard(), change.epoch(), 1), 0), row)
+                ? to(
+                        receiving(
+                                new ShardChange.Receive(
+                                        change.vshard(), change.epoch(), CLOSED_BY_RESTORE),
+                                0),
+                        row)
                 : unchanged(REFUSED);
     }
 

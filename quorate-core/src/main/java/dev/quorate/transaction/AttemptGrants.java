@@ -128,7 +128,12 @@ final class AttemptGrants {
                 stages.add(nextStage(one.getKey(), Bytes.EMPTY, Bytes.EMPTY, part));
             }
             room -= rest.remaining();
-            parts.add(new Finish(one.getKey(), timeMicros, Bytes.read(rest, rest.remaining())));
+            parts.add(
+                    new Finish(
+                            one.getKey(),
+                            timeMicros,
+                            Bytes.read(rest, rest.remaining()),
+                            stageCounts.getOrDefault(one.getKey().number(), 0)));
         }
         return new Plan(stages, new Commit(attempt, timeMicros, parts));
     }

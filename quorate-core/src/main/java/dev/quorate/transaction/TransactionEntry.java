@@ -46,10 +46,23 @@ public sealed interface TransactionEntry {
     /// @param timeMicros of the committed transaction; 0 if nothing is written, not even what is
     ///   staged
     /// @param writes the end of the encoded [GrantWrites], after the staged parts
-    record Finish(GrantId grant, long timeMicros, Bytes writes) implements TransactionEntry {
+    /// @param stages number of the grant's last [Stage]
+    record Finish(GrantId grant, long timeMicros, Bytes writes, int stages)
+            implements TransactionEntry {
+        /// Ends a grant with writes that need no stage.
+        public Finish(GrantId grant, long timeMicros, Bytes writes) {
+            this(grant, timeMicros, writes, 0);
+        }
+
         /// Ends a grant without writes.
         public Finish(GrantId grant) {
             this(grant, 0, Bytes.EMPTY);
+        }
+
+        /// Whether a group with this many stages has all that the writes need. Only a recovery
+        /// loses stages.
+        public boolean isCompleteWith(int keptStages) {
+            return keptStages >= stages;
         }
     }
 
@@ -87,10 +100,12 @@ public sealed interface TransactionEntry {
                             .finish();
             case Commit e -> {
                 BytesWriter out = e.attempt.writeTo(head(3, e.timeMicros)).i32(e.parts.size());
-                e.parts.forEach(part -> part.grant.writeTo(out).bytes(part.writes));
+                e.parts.forEach(
+                        part -> part.grant.writeTo(out).bytes(part.writes).i32(part.stages));
                 yield out.finish();
             }
-            case Finish e -> e.grant.writeTo(head(4, e.timeMicros)).bytes(e.writes).finish();
+            case Finish e ->
+                    e.grant.writeTo(head(4, e.timeMicros)).bytes(e.writes).i32(e.stages).finish();
             case Close e -> {
                 BytesWriter out = head(5, 0).i32(e.attempts.size());
                 e.attempts.forEach(out::i64);
@@ -118,7 +133,7 @@ public sealed interface TransactionEntry {
                             new Stage(
                                     GrantId.read(in), in.i32(), in.bytes(), in.bytes(), in.bytes());
                     case 3 -> commit(in, timeMicros);
-                    case 4 -> new Finish(GrantId.read(in), timeMicros, in.bytes());
+                    case 4 -> new Finish(GrantId.read(in), timeMicros, in.bytes(), in.i32());
                     case 5 -> close(in);
                     case 6 -> new Abort(Attempt.read(in));
                     default -> throw new MalformedBytes("a step of a transaction of kind " + kind);
@@ -131,7 +146,7 @@ public sealed interface TransactionEntry {
         Attempt attempt = Attempt.read(in);
         List<Finish> parts = new ArrayList<>();
         for (int left = in.count(GrantId.BYTES); left > 0; left--) {
-            parts.add(new Finish(GrantId.read(in), timeMicros, in.bytes()));
+            parts.add(new Finish(GrantId.read(in), timeMicros, in.bytes(), in.i32()));
         }
         return new Commit(attempt, timeMicros, parts);
     }

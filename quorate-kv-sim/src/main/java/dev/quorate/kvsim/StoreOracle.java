@@ -5,6 +5,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.Bytes;
@@ -176,7 +177,8 @@ final class StoreOracle implements StoreMachine.Observer {
                                     .formatted(group, command.index(), first, seen));
         } else if (row != null && ShardRow.isOne(row)) {
             ownerChanged(group, ShardRow.of(row), command);
-        } else if (!command.command().isEmpty()) {
+        } else if (!command.command().isEmpty()
+                && KvStateMachine.stepOf(command.command()) == null) {
             writesOf(WriteCodec.decode(command.command()), result)
                     .forEach(write -> written(group, write, command.stampMicros()));
         }

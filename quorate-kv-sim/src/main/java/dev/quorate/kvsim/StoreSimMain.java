@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimMain;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// The command `quorate sim`, with the scenarios of the store and of services.
@@ -10,13 +11,17 @@ public final class StoreSimMain {
 
     /// See [SimMain#main(String[])].
     public static void main(String[] arguments) {
-        SimMain.main(
-                arguments,
-                Stream.<ApplicationScenario[]>of(
-                                StoreScenario.values(),
-                                ServiceScenario.values(),
-                                TransactionScenario.values())
-                        .flatMap(Stream::of)
-                        .toList());
+        SimMain.main(arguments, scenarios());
+    }
+
+    /// The scenarios of this module.
+    public static List<ApplicationScenario> scenarios() {
+        return Stream.<ApplicationScenario[]>of(
+                        StoreScenario.values(),
+                        ServiceScenario.values(),
+                        TransactionScenario.values(),
+                        BankScenario.values())
+                .flatMap(Stream::of)
+                .toList();
     }
 }

@@ -55,6 +55,7 @@ import dev.quorate.placement.ClusterLoad;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.Links;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -509,6 +510,10 @@ final class NodeParts {
 
     LoadMeter loadMeter() {
         return loadMeter;
+    }
+
+    TransactionStatus transactionStatus() {
+        return reactor.transactions();
     }
 
     ClusterLoad load() {

@@ -26,6 +26,7 @@ import dev.quorate.node.snapshot.BulkTransfer;
 import dev.quorate.node.snapshot.SnapshotTransfer;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.service.Service;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -299,12 +300,12 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// The state of all groups together, for backups.
     public WholeState wholeState() {
-        return new WholeState(gateway, parts.groupZero());
+        return new WholeState(gateway, parts.groupZero(), shards);
     }
 
     /// Loads a backup of the state into this new cluster.
     public StateRestore restore() {
-        return new StateRestore(gateway, parts.groupZero(), VShardId.all());
+        return new StateRestore(gateway, parts.groupZero(), wholeState(), VShardId.all());
     }
 
     /// The nodes of the cluster.
@@ -340,6 +341,13 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// The node's current status.
     public NodeStatus status() {
         return parts.status();
+    }
+
+    /// The transactions of this node, for its metrics; at most a second old.
+    ///
+    /// @hidden
+    public TransactionStatus transactionStatus() {
+        return parts.transactionStatus();
     }
 
     /// The load of the whole cluster, which only the leader of group 0 knows; at most seconds old.

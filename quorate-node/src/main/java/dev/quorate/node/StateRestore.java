@@ -45,11 +45,11 @@ public final class StateRestore {
     private final WholeState state;
     private final List<VShardId> vshards;
 
-    StateRestore(RequestGateway gateway, GroupZero zero, List<VShardId> vshards) {
+    StateRestore(RequestGateway gateway, GroupZero zero, WholeState state, List<VShardId> vshards) {
         this.zero = zero;
         this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
-        state = new WholeState(gateway, zero);
+        this.state = state;
     }
 
     /// Begins to load a backup into all vShards. Their clients wait until [#load] has ended.

@@ -103,12 +103,12 @@ public final class SteppedNode implements Cluster {
 
     /// See [Quorate#wholeState].
     public WholeState wholeState() {
-        return new WholeState(gateway, zero);
+        return new WholeState(gateway, zero, shards);
     }
 
     /// See [Quorate#restore].
     public StateRestore restore() {
-        return new StateRestore(gateway, zero, vshards);
+        return new StateRestore(gateway, zero, wholeState(), vshards);
     }
 
     /// Creates a client like [Quorate#transactionClient]; a node should have only one.

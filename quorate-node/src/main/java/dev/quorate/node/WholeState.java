@@ -6,6 +6,7 @@ import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.ClusterVersion;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One moment of the state of all groups together, for a backup. Methods block; meant for virtual
 /// threads. Thread-safe.
@@ -30,8 +32,10 @@ public final class WholeState {
     private final ShardChangeSender changes;
     private final GroupZero zero;
     private final Scheduler scheduler;
+    private final TransactionRunner runner;
 
-    WholeState(RequestGateway gateway, GroupZero zero) {
+    WholeState(RequestGateway gateway, GroupZero zero, Shards shards) {
+        runner = Objects.requireNonNull(TransactionRunner.of(shards));
         changes = new ShardChangeSender(gateway);
         this.zero = zero;
         scheduler = gateway.scheduler();
@@ -56,11 +60,13 @@ public final class WholeState {
     /// writes meanwhile by themselves.
     ///
     /// What the action reads is one consistent state: if it contains a write, it contains all that
-    /// were answered before that one was sent.
+    /// were answered before that one was sent. It contains each transaction completely or not at
+    /// all.
     ///
     /// vShards may be moving; none is handed over meanwhile.
     ///
-    /// @param limit when the groups accept writes again in any case
+    /// @param limit when the groups accept writes again in any case; machines with transactions let
+    ///   writes wait for 3 seconds at most
     /// @param action gets the group of each vShard
     /// @throws Failed if a group did not refuse writes for the whole time: the result is worthless,
     ///   and all can be tried again
@@ -68,9 +74,43 @@ public final class WholeState {
         MetadataView before = confirmed();
         requireNoRestore(before, before);
         Set<GroupId> groups = new TreeSet<>(locate(before));
+        // ends a pause that never began: if a group is down, the others are not stopped in vain
+        changes.decided(pauses(groups, scheduler.randomId(), 0), REQUEST, UNAVAILABLE);
+        T result =
+                before.version() < ClusterVersion.V4
+                        ? paused(groups, limit, action)
+                        : locked(groups, limit, action);
+        if (result == null) {
+            throw new Failed("the groups could not all be stopped for " + limit + "; try again");
+        }
+        requireNoRestore(before, confirmed());
+        return result;
+    }
+
+    /// Runs the action in a snapshot: a pause could begin between the parts of a transaction.
+    ///
+    /// @return null if a lock has ended early
+    private <T> @Nullable T locked(
+            Set<GroupId> groups, Duration limit, Function<List<GroupId>, T> action) {
+        HeldSnapshot snapshot = new HeldSnapshot(runner, scheduler, limit, REQUEST);
+        List<GroupId> owners = snapshot.await();
+        if (owners == null) {
+            return paused(groups, limit, action);
+        }
+        boolean wasHeld;
+        T result;
+        try {
+            result = action.apply(owners);
+        } finally {
+            wasHeld = snapshot.release();
+        }
+        return wasHeld ? result : null;
+    }
+
+    /// @return null if a pause has ended early
+    private <T> @Nullable T paused(
+            Set<GroupId> groups, Duration limit, Function<List<GroupId>, T> action) {
         long number = scheduler.randomId();
-        // ends a pause that never began: if a group is down, the others are not paused in vain
-        changes.decided(pauses(groups, number, 0), REQUEST, UNAVAILABLE);
         long untilMicros = zero.nowMicros() + TimeUnit.NANOSECONDS.toMicros(limit.toNanos());
         long endNanos = scheduler.nanos() + limit.toNanos();
         boolean wasPaused;
@@ -83,11 +123,7 @@ public final class WholeState {
         } finally {
             wasPaused = areDone(pauses(groups, number, 0), endNanos);
         }
-        if (result == null || !wasPaused) {
-            throw new Failed("the groups could not all be stopped for " + limit + "; try again");
-        }
-        requireNoRestore(before, confirmed());
-        return result;
+        return wasPaused ? result : null;
     }
 
     private static List<ForGroup> pauses(Set<GroupId> groups, long number, long untilMicros) {

@@ -3,6 +3,9 @@ package dev.quorate.admin.backup;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ChangeFollower;
+import dev.quorate.node.backup.ChangesMissed;
+import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class ChangeArchive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeArchive.class);
     private static final long ROUND_MILLIS = 1_000;
+    private static final long LAG_MICROS_MAX = 10_000_000;
     private static final long RETRY_MILLIS_MAX = 20_000;
     private static final double MILLIS_PER_SECOND = 1_000;
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -198,7 +202,7 @@ final class ChangeArchive implements AutoCloseable {
     /// Writes one sequence.
     private void follow() throws IOException, InterruptedException {
         BackupDirectory.requireTarget(backups, node.view().cluster());
-        ChangeFollower follower = new ChangeFollower(node, BYTES_MAX);
+        ChangeFollower follower = new ChangeFollower(new ClusterExport(node), BYTES_MAX);
         BlockingDeque<ChangeReader.UsersChange> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
         try (Subscription _ = followUsers(users);
                 ChangeWriter out = new ChangeWriter(backups, creates())) {
@@ -210,7 +214,14 @@ final class ChangeArchive implements AutoCloseable {
                         out.writeUsers(change);
                     }
                     out.write(round.changes(), round.untilMicros());
-                    written(out, round.untilMicros());
+                    if (round.mayPrecedeBackup()) {
+                        written(out, round.untilMicros());
+                    }
+                    if (node.wholeState().nowMicros() - round.untilMicros() > LAG_MICROS_MAX) {
+                        late =
+                                "a group accepts no writes, or a transaction holds its locks: see"
+                                        + " `quorate health` and `quorate transactions`";
+                    }
                     if (round.isLast()) {
                         throw new ChangesMissed("clients write more than can be archived");
                     }

@@ -2,6 +2,7 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import java.io.IOException;

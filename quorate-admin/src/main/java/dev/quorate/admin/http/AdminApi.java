@@ -74,6 +74,13 @@ public final class AdminApi {
                     "State of the node and its cluster, for programs");
     public static final AdminRoute<NoFields, VShardsDocument> VSHARDS =
             get("/v1/vshards", VIEWER, VShardsDocument.class, "Group of each vShard");
+    public static final AdminRoute<NoFields, TransactionsDocument> TRANSACTIONS =
+            get(
+                    "/v1/transactions",
+                    VIEWER,
+                    TransactionsDocument.class,
+                    "Locks, waiting requests and unfinished transactions of the whole cluster");
+
     public static final AdminRoute<NoFields, SlowLogDocument> SLOW_LOG =
             get(
                     "/v1/slowlog",

@@ -55,6 +55,9 @@ public record AdminRoutes(
         /// The placement of the vShards.
         VShardsDocument vshards();
 
+        /// The locks of the whole cluster.
+        TransactionsDocument transactions();
+
         /// The slow commands of Redis clients.
         SlowLogDocument slowLog();
 
@@ -88,6 +91,7 @@ public record AdminRoutes(
         AdminApi.STATUS.serve(rules, views::report);
         AdminApi.CLUSTER_INFO.serve(rules, views::clusterInfo);
         AdminApi.VSHARDS.serve(rules, views::vshards);
+        AdminApi.TRANSACTIONS.serve(rules, views::transactions);
         AdminApi.SLOW_LOG.serve(rules, views::slowLog);
         AdminApi.DIAGNOSTICS.serve(rules, views::diagnostics);
         AdminApi.GROUP_TRANSFER.handle(

@@ -243,7 +243,7 @@ public final class Metrics {
 
     /// The metrics of every node.
     public static final List<Metric> OF_NODE =
-            Stream.of(NODE, GROUPS, CheckMetrics.ALL, REQUESTS, DISK, LINKS)
+            Stream.of(NODE, GROUPS, CheckMetrics.ALL, REQUESTS, TransactionMetrics.ALL, DISK, LINKS)
                     .flatMap(List::stream)
                     .toList();
 

@@ -4,6 +4,7 @@ import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.coordination.ReplicaChecks;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.LinkStats;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +24,7 @@ public record NodeFigures(
         DiskUsage disk,
         ArchiveProgress archive,
         List<ReplicaChecks.GroupReport> checks,
+        TransactionStatus transactions,
         @Nullable Instant certificateEnd) {
     public NodeFigures {
         links = List.copyOf(links);

@@ -18,6 +18,8 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.backup.ChangeFollower;
+import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -244,7 +246,7 @@ class ChangeArchiveTest {
     void ofTooManyChangesTheFirstOnesAreArchived() throws Exception {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
-            ChangeFollower follower = new ChangeFollower(node, 100_000);
+            ChangeFollower follower = new ChangeFollower(new ClusterExport(node), 100_000);
             Instant moment = set(node, KEY, "value");
             for (int i = 0; i < 3; i++) {
                 set(node, OTHER, "x".repeat(40_000));

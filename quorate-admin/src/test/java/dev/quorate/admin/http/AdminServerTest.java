@@ -377,6 +377,11 @@ class AdminServerTest {
         }
 
         @Override
+        public TransactionsDocument transactions() {
+            return TransactionsDocument.of(List.of(), List.of(), List.of());
+        }
+
+        @Override
         public SlowLogDocument slowLog() {
             return new SlowLogDocument(1, List.of());
         }

@@ -1,6 +1,8 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.output.ClusterHealth;
 import dev.quorate.app.output.ClusterHealth.Answer;
 import java.time.Duration;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Asks all given nodes, and lists the problems of the cluster: nodes that are down,"
                 + " groups with too few replicas, replicas that differ, full disks, certificates"
-                + " that are not renewed.",
+                + " that are not renewed, transactions in doubt.",
             "Exit code 0 if there is none, 3 if there are problems.",
         })
 public final class HealthCommand implements Callable<Integer> {
@@ -30,15 +32,20 @@ public final class HealthCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<String> errors = new ArrayList<>();
+        List<AdminEndpoint> reached = new ArrayList<>();
         List<Answer> answers =
                 options.all(
-                        (client, node) ->
-                                new Answer(
-                                        client.call(node, AdminApi.STATUS),
-                                        client.call(node, AdminApi.CLUSTER_INFO),
-                                        client.text(node, AdminApi.METRICS)),
+                        (client, node) -> {
+                            NodeReport status = client.call(node, AdminApi.STATUS);
+                            reached.add(node);
+                            return new Answer(
+                                    status,
+                                    client.call(node, AdminApi.CLUSTER_INFO),
+                                    client.text(node, AdminApi.METRICS));
+                        },
                         errors,
                         TIMEOUT);
+        errors.addAll(TransactionsCommand.problems(reached, TIMEOUT));
         ClusterHealth health = ClusterHealth.of(answers, errors, Instant.now());
         options.print(health, health.table());
         return health.problems().isEmpty() ? 0 : PROBLEMS;

@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.StatusTable;
@@ -46,6 +47,13 @@ public final class StatusCommand implements Callable<Integer> {
             report = report(client, errors);
         }
         StringBuilder table = new StringBuilder(StatusTable.of(report));
+        if (!options.isJson()) {
+            // each node before the one that has replied has left an error
+            List<AdminEndpoint> replied =
+                    options.cluster().stream().skip(errors.size()).limit(1).toList();
+            TransactionsCommand.problems(replied, TIMEOUT)
+                    .forEach(problem -> table.append("problem: ").append(problem).append('\n'));
+        }
         errors.forEach(error -> table.append("note: ").append(error).append('\n'));
         options.print(report, table.toString());
         return isComplete(report) ? 0 : INCOMPLETE;

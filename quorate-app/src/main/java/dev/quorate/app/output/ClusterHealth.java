@@ -78,7 +78,7 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
     /// Combines the replies of the nodes.
     ///
     /// @param answers at least one
-    /// @param errors of the nodes that did not answer
+    /// @param errors of the nodes that did not answer, and other known problems
     public static ClusterHealth of(List<Answer> answers, List<String> errors, Instant now) {
         Set<String> problems = new LinkedHashSet<>(errors);
         Set<Long> others = new TreeSet<>();

@@ -2,6 +2,7 @@ package dev.quorate.app.output;
 
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.recovery.GroupFinding;
+import dev.quorate.recovery.LockFinding;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.SurvivingReplica;
 import dev.quorate.recovery.VShardFinding;
@@ -10,10 +11,12 @@ import dev.quorate.types.VShardId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// @param needed whether a group cannot elect a leader any more
 /// @param lost nodes without a directory, which the recovery removes for ever
 /// @param vshards all vShards, grouped by what they hold afterwards
+/// @param transactionsMayBePartial whether one may have its writes in only some of its groups
+/// @param locks the surviving grants, and the parts of open commits
 public record RecoveryDocument(
-        boolean needed, List<Long> lost, List<Group> groups, List<Content> vshards) {
+        boolean needed,
+        List<Long> lost,
+        List<Group> groups,
+        List<Content> vshards,
+        boolean transactionsMayBePartial,
+        List<EndedLock> locks) {
     private static final int LISTED_MAX = 16;
 
     /// vShards with the same result.
@@ -39,6 +49,22 @@ public record RecoveryDocument(
             boolean complete,
             @Nullable String certainUntil,
             @Nullable Long copiedFrom) {}
+
+    /// The part of an unfinished transaction in one group.
+    ///
+    /// @param slots empty if the group has no grant
+    /// @param ending `completed`, `released`, `decision lost` or `writes lost`
+    record EndedLock(
+            String transaction, long group, String slots, @Nullable String time, String ending) {
+        static EndedLock of(LockFinding found) {
+            return new EndedLock(
+                    HexFormat.of().toHexDigits(found.attempt().id()),
+                    found.group().value(),
+                    found.slots().toString(),
+                    RecoveryDocument.time(found.micros()),
+                    found.ending().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        }
+    }
 
     /// One group.
     ///
@@ -76,7 +102,12 @@ public record RecoveryDocument(
                 decision.isNeeded() && !recovery.isBegun(),
                 recovery.plan().lost().stream().map(NodeId::value).toList(),
                 groups,
-                contents(decision.vshards()));
+                contents(decision.vshards()),
+                decision.mayHavePartialTransactions(),
+                decision.locks().stream()
+                        .sorted(Comparator.comparing(LockFinding::ending).reversed())
+                        .map(EndedLock::of)
+                        .toList());
     }
 
     private static List<Content> contents(List<VShardFinding> findings) {
@@ -117,7 +148,31 @@ public record RecoveryDocument(
                             group.term() + "/" + group.index(),
                             missing(group)));
         }
-        return SecurityTables.table(rows) + (needed ? "\n" + vshardTable() : "");
+        return SecurityTables.table(rows) + (needed ? "\n" + vshardTable() + lockTable() : "");
+    }
+
+    private String lockTable() {
+        if (!transactionsMayBePartial) {
+            return "";
+        }
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("TRANSACTION", "GROUP", "TIME", "ENDING", "SLOTS"));
+        locks.stream()
+                .limit(LISTED_MAX)
+                .forEach(one ->
+                        rows.add(
+                                List.of(
+                                        one.transaction(),
+                                        Long.toString(one.group()),
+                                        Objects.requireNonNullElse(one.time(), "-"),
+                                        one.ending(),
+                                        one.slots().isEmpty() ? "-" : one.slots())));
+        int more = locks.size() - LISTED_MAX;
+        return "\n"
+                + "Transactions across groups may be partial where writes may be missing: check"
+                + " the data that they change. All locks end.\n"
+                + (locks.isEmpty() ? "" : "\n" + SecurityTables.table(rows))
+                + (more > 0 ? "and " + more + " more (-o json)\n" : "");
     }
 
     /// A vShard that has moved may lack more, or less, than the log of its group.

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -292,6 +293,11 @@ public final class Keyspace {
     public void publish(Bytes channel, PublishedMessage message) {
         work.publish(channel.length() + message.content().length());
         changes.published(channel, message);
+    }
+
+    /// The rows that the next [#write] changes.
+    public Set<Bytes> unwrittenRows() {
+        return Set.copyOf(pending.rows().keySet());
     }
 
     /// Reports every row that is written from now on.

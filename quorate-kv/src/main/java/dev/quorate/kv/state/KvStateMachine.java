@@ -181,7 +181,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
         TransactionStep step = stepOf(command.command());
         ChangeRecording recording = export.recording();
         if (recording != null) {
-            recording.next(command);
+            recording.next(command, keys.locks());
         }
         keys.beginEntry(command.stampMicros());
         keys.sweep(command.stampMicros(), sweepMax);
@@ -190,6 +190,9 @@ public final class KvStateMachine implements TransactionalStateMachine {
         keys.work().begin(Work.STEPS_MAX);
         Bytes result = Bytes.EMPTY;
         if (step != null) {
+            if (recording != null) {
+                recording.transacting(step, keys.unwrittenRows(), this::slotsOf);
+            }
             transact(step, command);
         } else if (ShardRows.isCommand(command.command())) {
             result = ShardRows.execute(command.command(), keys, changes, sweepMax);
@@ -205,7 +208,8 @@ public final class KvStateMachine implements TransactionalStateMachine {
         return result;
     }
 
-    private static @Nullable TransactionStep stepOf(Bytes command) {
+    /// The step in a command from [#transacting]; null for any other command.
+    public static @Nullable TransactionStep stepOf(Bytes command) {
         if (command.isEmpty() || command.at(0) != TRANSACTING) {
             return null;
         }

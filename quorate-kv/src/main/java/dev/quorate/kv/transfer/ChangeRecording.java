@@ -1,20 +1,30 @@
 package dev.quorate.kv.transfer;
 
+import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.api.TransactionStep;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
+import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RowObserver;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.SlotSet;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The rows that a group has written lately, for an archive, until it has stored them. One lane
@@ -22,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A vShard is recorded only by the group that owns it: its removal after a hand-over and its
 /// arrival change no key.
+///
+/// The writes of a transaction have its time in all groups (rule R33), so times ascend only for
+/// each row.
 public final class ChangeRecording implements RowObserver {
     /// Memory of a recorded row beside its bytes.
     private static final int ROW_BYTES = 128;
@@ -37,9 +50,24 @@ public final class ChangeRecording implements RowObserver {
     private boolean hasReceived;
     private long first;
     private long bytes;
-    private long stampMicros;
 
-    /// Log time of the first entry for which there was no room: nothing is recorded from it on.
+    /// Rows that transactions have written ahead, by slot. They join the others when the lock ends,
+    /// so no moment has rows that neither a key nor the sweep refers to.
+    private final Map<Integer, List<RowChange>> ahead = new TreeMap<>();
+
+    // The present entry: its time, the earliest that it or a later one can give to a row, and the
+    // number of its rows.
+    private long stampMicros;
+    private long openMicros;
+    private int entryRows;
+    private @Nullable Writing writing;
+
+    /// The writes of a transaction's step.
+    ///
+    /// @param swept rows that the entry has changed before, which keep its own time
+    private record Writing(long micros, Collection<RowChange> into, Set<Bytes> swept) {}
+
+    /// Log time from which on changes are missing, because there was no room.
     private long missedMicros = Long.MAX_VALUE;
 
     /// @param bytesMax memory of all recordings; this one ends if it would need more
@@ -57,9 +85,36 @@ public final class ChangeRecording implements RowObserver {
     }
 
     /// The following rows are written by this command.
-    public void next(Command command) {
+    ///
+    /// @param locks as they are before it
+    public void next(Command command, LockedSlots locks) {
         stampMicros = command.stampMicros();
+        openMicros = Math.min(stampMicros, locks.oldestMicros());
+        entryRows = 0;
+        writing = null;
         owner(command.rememberAs());
+    }
+
+    /// The rest of the command is a step of a transaction.
+    ///
+    /// @param swept rows that the command has changed so far, and not written yet
+    public void transacting(
+            TransactionStep step, Set<Bytes> swept, Function<Bytes, SlotSet> slotsOf) {
+        long micros = step.timeMicros();
+        for (int slot : List.copyOf(ahead.keySet())) {
+            if (step.unlocked().contains(slot)) {
+                Objects.requireNonNull(ahead.remove(slot)).forEach(row -> rows.add(row.at(micros)));
+            }
+        }
+        boolean isAhead = step.unlocked().isEmpty() && !step.writes().isEmpty();
+        SlotSet staged = isAhead ? slotsOf.apply(step.writes().getFirst()) : SlotSet.NONE;
+        writing =
+                new Writing(
+                        micros,
+                        staged.isEmpty()
+                                ? rows
+                                : ahead.computeIfAbsent(staged.first(), _ -> new ArrayList<>()),
+                        swept);
     }
 
     private void owner(@Nullable Bytes name) {
@@ -84,11 +139,17 @@ public final class ChangeRecording implements RowObserver {
             return;
         }
         RowChange change = new RowChange(stampMicros, Rows.suffix(row), value.orElse(null));
-        rows.add(change);
+        int before = rows.size();
+        if (writing == null || writing.swept().contains(row)) {
+            rows.add(change);
+        } else {
+            writing.into().add(change.at(writing.micros()));
+        }
+        entryRows += rows.size() - before;
         if (add(ROW_BYTES + change.bytes()) > bytesMax) {
-            missedMicros = stampMicros;
-            // the entry is missing as a whole, and those before it can still be archived
-            while (!rows.isEmpty() && rows.getLast().micros() == stampMicros) {
+            // the entry is missing as a whole, and so is each transaction that holds a lock now
+            missedMicros = openMicros;
+            for (; entryRows > 0; entryRows--) {
                 add(-ROW_BYTES - rows.removeLast().bytes());
             }
         }
@@ -102,13 +163,14 @@ public final class ChangeRecording implements RowObserver {
     /// Drops all rows.
     void clear() {
         rows.clear();
+        ahead.clear();
         add(-bytes);
     }
 
     /// Rows in the order in which they were written. Drops those before them: the archive has them.
     ///
     /// @param from number of the first row
-    ExportRequest.Changes read(long from, int pageBytes) {
+    ExportRequest.Changes read(long from, int pageBytes, Keyspace keys) {
         if (from < first || from > first + rows.size()) {
             return ExportRequest.Changes.UNKNOWN;
         }
@@ -125,7 +187,16 @@ public final class ChangeRecording implements RowObserver {
             change.write(out);
             next++;
         }
+        long appliedMicros = keys.status().stampMicros();
+        long closedMicros = Math.min(appliedMicros, keys.locks().oldestMicros() - 1);
         return new ExportRequest.Changes(
-                true, hasReceived, missedMicros, next, first + rows.size(), out.finish());
+                true,
+                hasReceived,
+                missedMicros,
+                next,
+                first + rows.size(),
+                out.finish(),
+                appliedMicros,
+                closedMicros);
     }
 }

@@ -75,7 +75,7 @@ public final class KeyExport implements AutoCloseable {
                                         keys.remembered());
                         keys.observe(recording);
                         recordingUsedMicros = nowMicros;
-                        yield recording.read(0, 0).encode();
+                        yield recording.read(0, 0, keys).encode();
                     }
                     case ExportRequest.ReadChanges(long number, long from, int bytesMax) -> {
                         ChangeRecording open = recording;
@@ -83,7 +83,7 @@ public final class KeyExport implements AutoCloseable {
                             yield ExportRequest.Changes.UNKNOWN.encode();
                         }
                         recordingUsedMicros = nowMicros;
-                        yield open.read(from, bytesMax).encode();
+                        yield open.read(from, bytesMax, keys).encode();
                     }
                     case ExportRequest.Open(long number) -> {
                         // a request that was sent twice must not replace the state by a later one

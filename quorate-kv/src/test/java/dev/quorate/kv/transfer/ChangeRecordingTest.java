@@ -1,9 +1,11 @@
 package dev.quorate.kv.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.api.TransactionStep;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.DataCall;
@@ -20,6 +22,7 @@ import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -229,5 +232,63 @@ class ChangeRecordingTest {
     private static boolean isComplete(KvStateMachine group) {
         return ask(group, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES)).missedMicros()
                 == Long.MAX_VALUE;
+    }
+
+    private static long step(
+            TestMachine test, long micros, SlotSet locked, SlotSet unlocked, Bytes... writes) {
+        Command command =
+                test.next(
+                        test.machine.transacting(
+                                new TransactionStep(
+                                        List.of(writes), micros, List.of(), locked, unlocked)));
+        test.machine.apply(List.of(command));
+        return command.stampMicros();
+    }
+
+    private static ExportRequest.Changes page(TestMachine test) {
+        return ask(test, new ExportRequest.ReadChanges(7, 0, 1 << 20));
+    }
+
+    @Test
+    void aTransactionIsRecordedAtItsTimeWithItsStagedRowsAndHoldsBackTheClosedTime() {
+        TestMachine test = new TestMachine();
+        test.write(
+                new KvWrite.Set(
+                        Bytes.utf8("other"),
+                        Bytes.EMPTY,
+                        KvWrite.Condition.ALWAYS,
+                        KvWrite.Answer.OK,
+                        new Expiry.At(9_000_000)));
+        long locked = step(test, 0, SlotSet.of(SLOT), SlotSet.NONE);
+        ask(test, new ExportRequest.RecordChanges(7, 1 << 24));
+        step(test.at(7_000_000), 7_000_000, SlotSet.NONE, SlotSet.NONE, write("setbit {t}b 9 1"));
+        assertThat(page(test).end()).isZero();
+        assertThat(page(test).closedMicros()).isEqualTo(locked - 1);
+
+        long finished =
+                step(
+                        test.at(10_000_000),
+                        8_000_000,
+                        SlotSet.NONE,
+                        SlotSet.of(SLOT),
+                        write("setbit {t}c 9 1"));
+
+        assertThat(page(test).closedMicros()).isEqualTo(finished);
+        assertThat(changes(test))
+                .extracting(RowChange::micros, row -> row.value() == null)
+                .as("the expiry in another slot keeps the time of the entry")
+                .containsExactlyInAnyOrder(
+                        tuple(8_000_000L, false), tuple(8_000_000L, false), tuple(finished, true));
+    }
+
+    @Test
+    void aFullRecordingMissesTheTransactionsThatHoldLocks() {
+        TestMachine test = new TestMachine();
+        ask(test, new ExportRequest.RecordChanges(7, 100));
+        long locked = step(test, 0, SlotSet.of(SLOT + 1), SlotSet.NONE);
+
+        test.write(set(500, new Expiry.Never()));
+
+        assertThat(page(test).missedMicros()).isEqualTo(locked);
     }
 }

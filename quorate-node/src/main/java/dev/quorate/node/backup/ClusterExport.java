@@ -74,6 +74,10 @@ public final class ClusterExport {
         return known;
     }
 
+    long newNumber() {
+        return scheduler.randomId();
+    }
+
     WholeState state() {
         return state;
     }
@@ -117,7 +121,7 @@ public final class ClusterExport {
 
         private Cut() {}
 
-        /// Group 0 is read during the pause, too: it has all that a saved write depends on, and
+        /// Group 0 is read while writes wait, too: it has all that a saved write depends on, and
         /// nothing that depends on a later write.
         private Cut openWithMetadata(List<GroupId> groupOfVShard) {
             metadata = state.confirmed();
@@ -228,7 +232,7 @@ public final class ClusterExport {
     ///
     /// @throws WholeState.Failed if that is not possible now
     public Cut cut() {
-        var _ = formats(); // before the pause
+        var _ = formats(); // before writes wait
 
         Cut cut = new Cut();
         try {
@@ -260,6 +264,15 @@ public final class ClusterExport {
     /// @param requests one for each group
     public Map<GroupId, ExportRequest.Changes> changes(Map<GroupId, ExportRequest> requests) {
         return ask(requests, ExportRequest.Changes::decode);
+    }
+
+    /// Advances the log time of the store's groups, as far as they accept writes. An empty command
+    /// reaches the machine as a tick, so the log of an idle group is still compacted.
+    void tick(List<GroupId> some) {
+        some.stream()
+                .map(group -> groups.apply(group).submit(Bytes.EMPTY, PAUSE_MAX, Reach.FORWARD))
+                .toList()
+                .forEach(scheduler::join);
     }
 
     /// Releases what these groups keep under a number: a state or recorded changes.

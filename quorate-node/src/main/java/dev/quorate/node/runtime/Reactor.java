@@ -13,6 +13,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.snapshot.Snapshots;
 import dev.quorate.placement.ClusterLoad;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.SharedLoop;
 import dev.quorate.types.Moment;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public final class Reactor implements RequestQueue {
     private volatile List<GroupStatus> groups = List.of();
     private volatile long clockCorrectionMicros;
     private volatile ClusterLoad load = ClusterLoad.UNKNOWN;
+    private volatile TransactionStatus transactions = TransactionStatus.NONE;
     private volatile long turnBeganNanos = System.nanoTime();
 
     private record Answered(ClientRequest request, Outcome outcome) {}
@@ -148,6 +150,11 @@ public final class Reactor implements RequestQueue {
     /// The cluster's load, if this node leads group 0; at most a second old.
     public ClusterLoad load() {
         return load;
+    }
+
+    /// The transactions of this node; at most a second old.
+    public TransactionStatus transactions() {
+        return transactions;
     }
 
     /// The counts; at most a second old.
@@ -243,6 +250,7 @@ public final class Reactor implements RequestQueue {
             groups = List.copyOf(core.groups());
             clockCorrectionMicros = core.clockCorrectionMicros();
             load = core.load();
+            transactions = core.transactions();
         }
         if (second || changed) {
             parts.updateHealth().run();

@@ -1,10 +1,11 @@
-package dev.quorate.admin.backup;
+package dev.quorate.node.backup;
 
 /// Changes were lost before they were archived, so the archive must begin again with a new backup.
-final class ChangesMissed extends RuntimeException {
+public final class ChangesMissed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ChangesMissed(String sentence) {
+    /// Creates the failure.
+    public ChangesMissed(String sentence) {
         super(sentence);
     }
 }

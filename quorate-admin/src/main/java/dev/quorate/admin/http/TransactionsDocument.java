@@ -1,0 +1,210 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Quorate;
+import dev.quorate.transaction.Attempt;
+import dev.quorate.transaction.LockStatusQuery;
+import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The locks of all groups, as their leaders report them: the document at `/v1/transactions`. The
+/// lists have the oldest entries of each group, and the counts include all.
+///
+/// @param unanswered groups whose leader did not reply; their locks are unknown
+/// @param problems a message for each group that keeps transactions from ending, with the remedy
+public record TransactionsDocument(
+        int holderCount,
+        int waiterCount,
+        int openCommitCount,
+        List<LockHolder> holders,
+        List<LockWaiter> waiters,
+        List<UnfinishedCommit> openCommits,
+        List<Long> unanswered,
+        List<String> problems) {
+    /// Shorter delays are part of a failover.
+    private static final long STUCK_MILLIS = 3_000;
+
+    private static final String IN_DOUBT = "in doubt";
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int NAMED_MAX = 3;
+
+    /// A lock on slots of one group.
+    ///
+    /// @param home the group that decides; null for a read lock
+    /// @param state `reading`, `running`, `in doubt` or `committed`
+    /// @param millis for how long the present leader has seen it
+    public record LockHolder(
+            long group,
+            String transaction,
+            long coordinator,
+            @Nullable Long home,
+            String state,
+            long millis,
+            String slots) {}
+
+    /// A request that waits for locked slots.
+    ///
+    /// @param kind `transaction`, `write`, or `move`, which includes a restore
+    public record LockWaiter(
+            long group, String kind, @Nullable String transaction, long millis, String slots) {}
+
+    /// A committed transaction that its home still keeps.
+    ///
+    /// @param unfinished groups that have not confirmed their writes
+    public record UnfinishedCommit(
+            long home, String transaction, long millis, List<Long> unfinished) {}
+
+    /// Asks the leaders of all groups. Blocks for a second at most.
+    public static TransactionsDocument of(Quorate node) {
+        ClusterView view = node.view();
+        Map<Long, CompletableFuture<Outcome>> asked = new TreeMap<>();
+        for (ClusterView.Group group : view.groups()) {
+            if (node.version() >= ClusterVersion.V4 && !group.id().equals(GroupId.METADATA)) {
+                asked.put(
+                        group.id().value(),
+                        node.group(group.id())
+                                .ask(
+                                        LockStatusQuery.QUERY,
+                                        ReadLevel.LINEARIZABLE,
+                                        TIMEOUT,
+                                        Reach.FORWARD));
+            }
+        }
+        List<TransactionStatus.Group> groups = new ArrayList<>();
+        List<Long> unanswered = new ArrayList<>();
+        asked.forEach((id, outcome) -> {
+            if (!(outcome.join() instanceof Outcome.Applied reply)) {
+                unanswered.add(id);
+            } else if (LockStatusQuery.decode(reply.result())
+                    instanceof TransactionStatus.Group group) {
+                groups.add(group);
+            }
+        });
+        return of(groups, unanswered, view.groupOfVShard());
+    }
+
+    /// Combines the replies of the leaders.
+    ///
+    /// @param owners the group of each vShard
+    static TransactionsDocument of(
+            List<TransactionStatus.Group> groups, List<Long> unanswered, List<GroupId> owners) {
+        List<LockHolder> holders = new ArrayList<>();
+        List<LockWaiter> waiters = new ArrayList<>();
+        List<UnfinishedCommit> open = new ArrayList<>();
+        for (TransactionStatus.Group group : groups) {
+            long id = group.id().value();
+            group.holders().forEach(one -> holders.add(holder(id, one, owners)));
+            group.waiters().forEach(one -> waiters.add(waiter(id, one)));
+            for (TransactionStatus.OpenCommit one : group.open()) {
+                open.add(
+                        new UnfinishedCommit(
+                                id,
+                                name(one.attempt()),
+                                TimeUnit.NANOSECONDS.toMillis(one.nanos()),
+                                one.unfinished().stream().map(GroupId::value).toList()));
+            }
+        }
+        return new TransactionsDocument(
+                groups.stream().mapToInt(TransactionStatus.Group::holderCount).sum(),
+                groups.stream().mapToInt(TransactionStatus.Group::waiterCount).sum(),
+                groups.stream().mapToInt(TransactionStatus.Group::openCount).sum(),
+                holders,
+                waiters,
+                open,
+                unanswered,
+                problemsOf(holders, open));
+    }
+
+    private static LockHolder holder(
+            long group, TransactionStatus.Holder one, List<GroupId> owners) {
+        Attempt attempt = one.grant().attempt();
+        String state =
+                switch (one.state()) {
+                    case RUNNING -> "running";
+                    case IN_DOUBT -> IN_DOUBT;
+                    case COMMITTED -> "committed";
+                };
+        return new LockHolder(
+                group,
+                name(attempt),
+                attempt.coordinator().value(),
+                attempt.writes() ? owners.get(attempt.home().value()).value() : null,
+                attempt.writes() ? state : "reading",
+                TimeUnit.NANOSECONDS.toMillis(one.nanos()),
+                one.grant().slots().toString());
+    }
+
+    private static LockWaiter waiter(long group, TransactionStatus.Waiter one) {
+        Attempt attempt = one.attempt();
+        String plain = one.isMove() ? "move" : "write";
+        return new LockWaiter(
+                group,
+                attempt == null ? plain : "transaction",
+                attempt == null ? null : name(attempt),
+                TimeUnit.NANOSECONDS.toMillis(one.nanos()),
+                one.slots().toString());
+    }
+
+    private static String name(Attempt attempt) {
+        return HexFormat.of().toHexDigits(attempt.id());
+    }
+
+    private static List<String> problemsOf(List<LockHolder> holders, List<UnfinishedCommit> open) {
+        Map<Long, Set<String>> inDoubt = new TreeMap<>();
+        for (LockHolder one : holders) {
+            if (one.state().equals(IN_DOUBT) && one.millis() >= STUCK_MILLIS) {
+                inDoubt.computeIfAbsent(one.home(), _ -> new TreeSet<>()).add(one.transaction());
+            }
+        }
+        Map<Long, Set<String>> undelivered = new TreeMap<>();
+        for (UnfinishedCommit one : open) {
+            if (one.millis() >= STUCK_MILLIS) {
+                one.unfinished()
+                        .forEach(group ->
+                                undelivered
+                                        .computeIfAbsent(group, _ -> new TreeSet<>())
+                                        .add(one.transaction()));
+            }
+        }
+        List<String> problems = new ArrayList<>();
+        inDoubt.forEach((group, names) ->
+                problems.add(
+                        problem(
+                                "Transactions in doubt keep slots locked until group "
+                                        + group
+                                        + " decides",
+                                names)));
+        undelivered.forEach((group, names) ->
+                problems.add(
+                        problem(
+                                "Committed transactions wait until group "
+                                        + group
+                                        + " applies their writes",
+                                names)));
+        return problems;
+    }
+
+    private static String problem(String what, Set<String> names) {
+        return what
+                + ": "
+                + String.join(", ", names.stream().limit(NAMED_MAX).toList())
+                + (names.size() > NAMED_MAX ? " and others" : "")
+                + ". Start or repair the nodes of that group; if its majority is permanently lost,"
+                + " run `quorate recover`.";
+    }
+}

@@ -1,0 +1,200 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.node.backup.ClusterImport;
+import dev.quorate.recovery.RecoveryDecision;
+import dev.quorate.recovery.Survivors;
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.Violation;
+import dev.quorate.transaction.LockTable;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// The scenarios that run operations during transactions across groups. Clients transfer money
+/// while vShards move, changes are archived and backups are taken.
+public enum BankScenario implements ApplicationScenario {
+    /// At the end a backup is restored, under faults and while transactions lock slots.
+    BANK,
+
+    /// A majority is lost, and `quorate recover` continues with survivors that may lag.
+    BANK_RECOVER;
+
+    private static final int SECONDS = 2;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public void play(SimCluster cluster) {
+        playCounting(cluster);
+    }
+
+    /// Runs the scenario, and returns how often each kind of operation has succeeded.
+    Map<String, Integer> playCounting(SimCluster cluster) {
+        SimBank bank = new SimBank(cluster);
+        StoreScenario sizes = this == BANK ? StoreScenario.STORE_CALM : StoreScenario.STORE_RECOVER;
+        cluster.create(
+                bank,
+                sizes.config(bank.random),
+                StoreScenario.drawFaults(bank.random),
+                SECONDS,
+                ClusterVersion.LATEST);
+        try {
+            run(bank);
+            return bank.counts;
+        } catch (Violation violation) {
+            throw violation;
+        } catch (RuntimeException bug) {
+            throw cluster.unsafe("the bank failed", bug);
+        } finally {
+            bank.close();
+        }
+    }
+
+    private void run(SimBank bank) {
+        settle(bank);
+        bank.repeat(Duration.ofMillis(bank.random.pick(List.of(15, 60))), bank::transfer);
+        bank.repeat(
+                Duration.ofMillis(bank.random.pick(List.of(100, 500))),
+                new MoveOperator(bank)::act);
+        if (this == BANK_RECOVER) {
+            recover(bank);
+            return;
+        }
+        BankArchive archive = new BankArchive(bank);
+        bank.repeat(Duration.ofMillis(50), () -> bank.operate(archive::follow));
+        bank.cluster.storm(0.7);
+        BankArchive.Backup backup = archive.stop();
+        bank.requireTotal("the bank", settle(bank));
+        if (backup != null) {
+            restore(bank, backup);
+        }
+    }
+
+    private static void restore(SimBank bank, BankArchive.Backup backup) {
+        do {
+            bank.send("flushall");
+        } while (!settle(bank).isEmpty());
+        bank.repeat(Duration.ofMillis(20), bank::touch);
+        AtomicBoolean isLoaded = new AtomicBoolean();
+        bank.repeat(
+                Duration.ofMillis(200),
+                () -> bank.operate(process -> load(process, backup, isLoaded)));
+        bank.cluster.storm(0.2);
+        bank.cluster.simulation().heal();
+        bank.cluster.await(
+                "the restore",
+                Duration.ofSeconds(30),
+                () ->
+                        isLoaded.get()
+                                        && RestoreState.in(new ClusterRest(bank).view().settings())
+                                                == null
+                                ? ""
+                                : "it has not ended");
+        Map<String, Long> found = settle(bank);
+        if (!found.equals(backup.balances())) {
+            throw bank.cluster.unsafe(
+                    "a restore gives " + found + " instead of " + backup.balances());
+        }
+        bank.count("restores");
+    }
+
+    private static void load(
+            StoreProcess process, BankArchive.Backup backup, AtomicBoolean isLoaded) {
+        if (isLoaded.get()) {
+            process.node.restore().end();
+            return;
+        }
+        ClusterImport restore =
+                ClusterImport.begin(
+                        process.node.restore(),
+                        BankArchive.export(process),
+                        "bank",
+                        backup.manifest());
+        for (VShardId vshard : CommandMix.VSHARDS) {
+            restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
+        }
+        isLoaded.set(true);
+        restore.end();
+    }
+
+    private static void recover(SimBank bank) {
+        bank.cluster.storm(0.2);
+        Disaster disaster = new Disaster(bank);
+        if (bank.random.nextBoolean()) {
+            disaster.fallBehind();
+        } else {
+            bank.cluster.simulation().heal();
+        }
+        bank.cluster.simulation().run(Duration.ofMillis(bank.random.nextInt(800)));
+        RecoveredBank judge = new RecoveredBank(bank);
+        if (disaster.strike(judge)) {
+            if (judge.isWhole) {
+                bank.requireTotal("a recovery of whole groups", judge.balances);
+                bank.count("whole recoveries");
+            }
+            bank.repeat(Duration.ofMillis(20), bank::transfer);
+            bank.cluster.simulation().run(Duration.ofMillis(200));
+            Map<String, Long> changes = settle(bank);
+            judge.balances.forEach((account, before) -> changes.merge(account, -before, Long::sum));
+            bank.requireTotal("the difference since the recovery", changes);
+        }
+    }
+
+    private static final class RecoveredBank implements Disaster.Judge {
+        private final SimBank bank;
+        private final Map<String, Long> balances = new TreeMap<>();
+        private boolean isWhole;
+
+        RecoveredBank(SimBank bank) {
+            this.bank = bank;
+        }
+
+        @Override
+        public RecoveryDecision decide(Survivors survivors) {
+            RecoveryDecision decision = Disaster.decide(survivors);
+            isWhole = !decision.mayHavePartialTransactions();
+            decision.locks().forEach(lock -> bank.count(lock.ending().name()));
+            return decision;
+        }
+
+        @Override
+        public void verify(VShardId vshard, long certainMicros, StateMachine replica) {
+            balances.putAll(SimBank.balances(replica, vshard));
+        }
+    }
+
+    /// Ends faults and load, waits until no lock or open commit remains, and returns the balances.
+    private static Map<String, Long> settle(SimBank bank) {
+        ClusterRest rest = new ClusterRest(bank);
+        bank.stop();
+        bank.cluster.simulation().heal();
+        bank.cluster.await(
+                "the end of all transactions",
+                ClusterRest.LIMIT,
+                () -> rest.unfinished().isEmpty() ? locks(rest) : rest.unfinished());
+        Map<String, Long> balances = new TreeMap<>();
+        CommandMix.VSHARDS.forEach(vshard ->
+                balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));
+        return balances;
+    }
+
+    private static String locks(ClusterRest rest) {
+        return rest.view().routing().groups().stream()
+                .flatMap(group -> rest.machines(group.id()).stream())
+                .flatMap(machine -> new LockTable(machine.remembered()).asEvents().stream())
+                .map(Object::toString)
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,160 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.QueryCodec;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.ChangesMissed;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Accounts in the store, between which Redis clients transfer money. All begin at zero, so the
+/// total of every consistent state is zero.
+final class SimBank extends SimProgram {
+    /// Two slots in each vShard.
+    static final List<String> ACCOUNTS =
+            CommandMix.VSHARDS.stream()
+                    .flatMap(vshard ->
+                            IntStream.iterate(0, n -> n + 1)
+                                    .mapToObj(n -> "a" + n)
+                                    .filter(key ->
+                                            KeySlot.vshardOf(Bytes.utf8(key).toByteArray())
+                                                    .equals(vshard))
+                                    .limit(2))
+                    .toList();
+
+    private record Call(StoreProcess process, RespChannel channel) {}
+
+    private static final int CALLS_MAX = 6;
+
+    private final List<Call> calls = new ArrayList<>();
+    private int operations;
+
+    SimBank(SimCluster cluster) {
+        super(cluster);
+    }
+
+    void transfer() {
+        int amount = 1 + random.nextInt(1_000_000);
+        send(
+                "decrby " + random.pick(ACCOUNTS) + " " + 2 * amount,
+                "incrby " + random.pick(ACCOUNTS) + " " + amount,
+                "incrby " + random.pick(ACCOUNTS) + " " + amount);
+    }
+
+    /// A transaction that locks the slots of two accounts, and leaves no key.
+    void touch() {
+        String one = "{" + random.pick(ACCOUNTS) + "}x";
+        String other = "{" + random.pick(ACCOUNTS) + "}x";
+        send("incr " + one, "incr " + other, "del " + one, "del " + other);
+    }
+
+    /// Sends a command, or several in `MULTI`, on a new connection.
+    void send(String... commands) {
+        StoreProcess process = anyProcess();
+        if (process != null && calls.size() < CALLS_MAX) {
+            RespChannel channel = process.connect(ListenerRole.PLAIN);
+            calls.add(new Call(process, channel));
+            channel.send(
+                    List.of(
+                            new RedisCall(
+                                    RedisCall.Kind.WRITE,
+                                    CommandMix.VSHARDS.getFirst(),
+                                    Stream.of(commands)
+                                            .map(one -> List.of(one.split(" ")))
+                                            .toList())));
+            receive();
+        }
+    }
+
+    /// Starts a blocking operation on any node, unless one runs.
+    void operate(Consumer<StoreProcess> operation) {
+        StoreProcess process = anyProcess();
+        if (process == null || operations > 0) {
+            return;
+        }
+        operations++;
+        process.spawn(() -> {
+            try {
+                operation.accept(process);
+            } catch (WholeState.Failed | ChangesMissed failed) {
+                cluster.event("an operation on " + process.id + " failed: " + failed.getMessage());
+            } finally {
+                operations--;
+            }
+        });
+    }
+
+    /// The balances of a vShard in a replica.
+    static Map<String, Long> balances(StateMachine replica, VShardId vshard) {
+        Map<String, Long> found = new TreeMap<>();
+        for (String account : ACCOUNTS) {
+            Bytes key = Bytes.utf8(account);
+            Bytes reply =
+                    replica.query(
+                            QueryCodec.encode(new KvQuery.Get(key)),
+                            new StateMachine.QueryContext(0, 0, 0, Long.MAX_VALUE));
+            if (KeySlot.vshardOf(key.toByteArray()).equals(vshard)
+                    && ReplyCodec.decode(reply) instanceof Reply.Bulk value) {
+                found.put(account, Long.parseLong(value.value().toUtf8()));
+            }
+        }
+        return found;
+    }
+
+    void requireTotal(String what, Map<String, Long> balances) {
+        if (balances.values().stream().mapToLong(Long::longValue).sum() != 0) {
+            throw cluster.unsafe(what + " has a part of a transfer: " + balances);
+        }
+    }
+
+    @Override
+    int inFlight() {
+        return calls.size() + operations;
+    }
+
+    @Override
+    void receive() {
+        calls.removeIf(call -> !call.process().isUp());
+        for (Call call : List.copyOf(calls)) {
+            for (String reply : call.channel().receive()) {
+                calls.remove(call);
+                count(reply.startsWith("-") ? "failed calls" : "calls");
+            }
+        }
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return new StoreMachine(
+                group,
+                new StoreMachine.Sizes(12_000, 8),
+                StoreMachine.Observer.NONE,
+                new SimEngine());
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return StoredRows.of(snapshot).hash();
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return DataRequests.versionOf(command);
+    }
+}

@@ -1,0 +1,206 @@
+package dev.quorate.node.backup;
+
+import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RowChange;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.node.WholeState;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Reads what all groups write, in the order of log time. Blocks; one thread owns it.
+public final class ChangeFollower {
+    /// By which corrected clocks may differ. Before cluster version 4 the archive relies on that.
+    private static final long CLOCKS_MICROS = 500_000;
+
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /// Memory of a change beside its bytes.
+    private static final int CHANGE_BYTES = 128;
+
+    private final WholeState state;
+    private final ClusterExport groups;
+    private final long number;
+    private final long bytesMax;
+    private final List<String> restores;
+
+    /// The log time after which the changes of all groups are recorded.
+    private final long startMicros;
+
+    /// Number of the next row of each group.
+    private final Map<GroupId, Long> next = new TreeMap<>();
+
+    /// Changes that are later than what is complete.
+    private List<RowChange> held = new ArrayList<>();
+
+    private long heldBytes;
+    private long untilMicros;
+
+    /// The log time from which on a group could not record all changes.
+    private long missedMicros = Long.MAX_VALUE;
+
+    /// Changes of all groups.
+    ///
+    /// @param changes in the order of log time
+    /// @param untilMicros all changes up to this log time were read
+    /// @param isLast whether later changes are lost, because they came too fast
+    /// @param mayPrecedeBackup whether the following rounds lack no change. Otherwise they could
+    ///   replace a row of a backup by an older one
+    public record Round(
+            List<RowChange> changes, long untilMicros, boolean isLast, boolean mayPrecedeBackup) {}
+
+    /// Begins to record in all groups.
+    ///
+    /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
+    /// @throws WholeState.Failed if a group does not reply
+    public ChangeFollower(ClusterExport groups, long bytesMax) {
+        this.groups = groups;
+        this.bytesMax = bytesMax;
+        state = groups.state();
+        number = groups.newNumber();
+        MetadataView view = state.confirmed();
+        restores = restores(view);
+        startMicros =
+                record(all(view)).values().stream()
+                        .mapToLong(ExportRequest.Changes::appliedMicros)
+                        .max()
+                        .orElseThrow(() ->
+                                new BackupFailed(
+                                        "the groups of the cluster are not known yet: wait"));
+    }
+
+    private static List<String> restores(MetadataView view) {
+        return List.of(
+                view.settings().getOrDefault(RestoreState.INCOMPLETE, ""),
+                view.settings().getOrDefault(RestoreState.LAST, ""));
+    }
+
+    private static List<GroupId> all(MetadataView view) {
+        return view.routing().groups().stream()
+                .map(GroupInfo::id)
+                .filter(id -> !id.equals(GroupId.METADATA))
+                .toList();
+    }
+
+    private Map<GroupId, ExportRequest.Changes> record(List<GroupId> added) {
+        Map<GroupId, ExportRequest> requests = new TreeMap<>();
+        added.forEach(
+                group -> requests.put(group, new ExportRequest.RecordChanges(number, bytesMax)));
+        Map<GroupId, ExportRequest.Changes> begun = groups.changes(requests);
+        added.forEach(group -> next.put(group, 0L));
+        return begun;
+    }
+
+    /// Reads all changes up to the lowest closed time of any group: no transaction has a part
+    /// before it that is still to come (rule R33).
+    ///
+    /// @throws WholeState.Failed if a group does not reply; nothing is lost
+    /// @throws ChangesMissed if changes are lost
+    public Round round() {
+        long nowMicros = state.nowMicros();
+        followGroups(state.view());
+        if (state.view().version() >= ClusterVersion.V4) {
+            groups.tick(List.copyOf(next.keySet()));
+        }
+        long closedMicros = readAll();
+        // after the reads: a group that is created later gets its vShards after their closed time
+        MetadataView view = state.confirmed();
+        closedMicros = Math.min(closedMicros, followGroups(view));
+        long completeMicros =
+                view.version() >= ClusterVersion.V4
+                        ? Math.min(nowMicros, closedMicros)
+                        : nowMicros - CLOCKS_MICROS;
+        // stable: the changes of a row remain in their order
+        held.sort(Comparator.comparingLong(RowChange::micros));
+        untilMicros = Math.max(untilMicros, Math.min(completeMicros, missedMicros - 1));
+        int count = 0;
+        while (count < held.size() && held.get(count).micros() <= untilMicros) {
+            count++;
+        }
+        Round round =
+                new Round(
+                        List.copyOf(held.subList(0, count)),
+                        untilMicros,
+                        missedMicros - 1 <= untilMicros,
+                        startMicros <= untilMicros);
+        held = new ArrayList<>(held.subList(count, held.size()));
+        round.changes().forEach(change -> heldBytes -= CHANGE_BYTES + change.bytes());
+        return round;
+    }
+
+    /// @return the lowest closed time
+    private long readAll() {
+        long closedMicros = Long.MAX_VALUE;
+        Map<GroupId, ExportRequest> requests = new TreeMap<>();
+        next.forEach((group, from) -> requests.put(group, read(from)));
+        for (var first : groups.changes(requests).entrySet()) {
+            GroupId group = first.getKey();
+            long end = first.getValue().end();
+            closedMicros = Math.min(closedMicros, first.getValue().closedMicros());
+            add(group, first.getValue());
+            while (next.getOrDefault(group, end) < end) {
+                groups.changes(Map.of(group, read(next.getOrDefault(group, end))))
+                        .forEach(this::add);
+            }
+        }
+        return closedMicros;
+    }
+
+    private ExportRequest read(long from) {
+        return new ExportRequest.ReadChanges(number, from, PAGE_BYTES);
+    }
+
+    /// Begins to record in new groups.
+    ///
+    /// @return their lowest closed time
+    private long followGroups(MetadataView view) {
+        if (!restores(view).equals(restores)) {
+            throw new ChangesMissed("a backup was restored");
+        }
+        List<GroupId> present = all(view);
+        for (GroupId followed : next.keySet()) {
+            if (!present.contains(followed)) {
+                throw new ChangesMissed(followed + " was merged");
+            }
+        }
+        List<GroupId> added = present.stream().filter(id -> !next.containsKey(id)).toList();
+        long closedMicros = Long.MAX_VALUE;
+        for (var begun : record(added).entrySet()) {
+            if (begun.getValue().hasReceived()) {
+                throw new ChangesMissed(begun.getKey() + " is new and was written before");
+            }
+            closedMicros = Math.min(closedMicros, begun.getValue().closedMicros());
+        }
+        return closedMicros;
+    }
+
+    private void add(GroupId group, ExportRequest.Changes page) {
+        if (!page.isKnown()) {
+            throw new ChangesMissed(
+                    group
+                            + " does not have all changes any more, since a node has restarted"
+                            + " or another one leads it");
+        }
+        missedMicros = Math.min(missedMicros, page.missedMicros());
+        for (RowChange change : RowChange.list(page.rows())) {
+            // a leader's clock may be behind a time that was declared before cluster version 4
+            held.add(change.at(Math.max(change.micros(), untilMicros + 1)));
+            heldBytes += CHANGE_BYTES + change.bytes();
+        }
+        if (heldBytes > 2 * bytesMax) {
+            throw new ChangesMissed("the groups write more than the archive can store");
+        }
+        next.put(group, page.next());
+    }
+
+    /// Ends the recordings.
+    public void end() {
+        groups.end(number, List.copyOf(next.keySet()));
+    }
+}

@@ -127,7 +127,7 @@ public enum FrameType {
     /// [PeerMessage.Check].
     CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [PeerMessage.AboutGrant].
-    ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 64);
+    ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 35);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {

@@ -116,10 +116,12 @@ final class Samples {
         Digests.Sum digests = new Digests.Sum();
         digests.add(Aspect.RESULTS, 7, 0x1122334455667788L);
         all.put(
-                "check",
+                "about-grant",
                 new PeerMessage.AboutGrant(
                         new GrantMessage(
-                                GrantMessage.Kind.PROBE, new GrantId(new GroupId(3), 17, -5, 2))),
+                                GrantMessage.Kind.PROBE, new GrantId(new GroupId(3), 17, -5, 2))));
+        all.put(
+                "check",
                 new PeerMessage.Check(
                         new GroupId(3),
                         new CheckMessage.Response(

@@ -1,0 +1,171 @@
+package dev.quorate.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.transaction.TransactionAnswer.Verdict;
+import dev.quorate.transaction.TransactionEntry.Abort;
+import dev.quorate.transaction.TransactionEntry.Close;
+import dev.quorate.transaction.TransactionEntry.Commit;
+import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionEntry.Lock;
+import dev.quorate.transaction.TransactionEntry.Stage;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The gate, the monitor of grants, and the delivery of commits.
+class LeaderDutiesTest {
+    private static final GroupId GROUP = new GroupId(2);
+    private static final long SECOND = 1_000_000_000;
+    private final RecordingPort port = new RecordingPort();
+    private final LockTable table = new LockTable(List.of());
+
+    private static Attempt attempt(long age, int readMillis) {
+        return new Attempt(
+                age, new NodeId(1), new Age(age, 0), new VShardId(0), Long.MAX_VALUE, readMillis);
+    }
+
+    private Grant grant(int readMillis) {
+        Grant grant = new Grant(1, 1, attempt(5, readMillis), 1, SlotSet.of(16));
+        table.apply(new LockEvent.Granted(grant));
+        return grant;
+    }
+
+    @Test
+    void aWriteGrantEndsOnlyWhenItsHomeSaysSo() {
+        grant(0);
+        GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
+        List<Consumer<RecordingPort.Proposal>> replies =
+                List.of(
+                        RecordingPort.Proposal::fail,
+                        home -> home.answer(Verdict.COMMITTED),
+                        home -> home.answer(Verdict.OVER));
+        for (Consumer<RecordingPort.Proposal> reply : replies) {
+            port.nanos += 2 * SECOND;
+            monitor.tick();
+            assertThat(port.open()).containsExactly("Abort g1");
+            reply.accept(port.next());
+        }
+        assertThat(port.open()).containsExactly("Finish g2");
+    }
+
+    @Test
+    void aReadGrantEndsWhenItsTimeIsOverAndARequestWaits() {
+        Grant grant = grant(250);
+        GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
+        monitor.blocks(grant, false);
+        port.nanos += SECOND / 2;
+        monitor.tick();
+        assertThat(port.open()).isEmpty();
+        monitor.blocks(grant, false);
+        monitor.tick();
+        assertThat(port.open()).containsExactly("Finish g2");
+    }
+
+    @Test
+    void aCommitIsClosedWhenEveryPartIsFinishedOrItsGroupRemoved() {
+        table.apply(
+                new LockEvent.Opened(
+                        new Commit(
+                                attempt(1, 0),
+                                1,
+                                Stream.of(3, 4, 9)
+                                        .map(group ->
+                                                new Finish(
+                                                        new GrantId(
+                                                                new GroupId(group), 1, 1, group)))
+                                        .toList())));
+        CommitDelivery delivery = new CommitDelivery(GROUP, table, port);
+        port.next().answer(Verdict.DONE);
+        port.next().fail();
+        port.next().fail();
+        delivery.tick(true);
+        assertThat(port.open()).containsExactly("Finish g4");
+        port.next().answer(Verdict.LOST);
+        delivery.tick(true);
+        assertThat(port.open()).containsExactly("Close g2");
+    }
+
+    @Test
+    void waitersFollowTheReleasingEntryWritesFirstAndThenByAge() {
+        Grant holder = grant(0);
+        LockGate<String> gate = new LockGate<>(table);
+        Map<String, Lock> locks =
+                new TreeMap<>(
+                        Map.of(
+                                "a young one",
+                                new Lock(attempt(9, 0), 1, SlotSet.of(17), List.of()),
+                                "an old one",
+                                new Lock(attempt(1, 0), 1, SlotSet.of(16, 17), List.of())));
+        List<String> seen = new ArrayList<>();
+        LockGate.Listener<String> listener =
+                new LockGate.Listener<>() {
+                    @Override
+                    public void append(String request) {
+                        seen.add(request);
+                        if (locks.get(request) instanceof Lock lock) {
+                            gate.appended(4, lock);
+                        }
+                    }
+
+                    @Override
+                    public void blocks(Grant grant, boolean shouldYield) {
+                        if (shouldYield) {
+                            seen.add("yield");
+                        }
+                    }
+                };
+        locks.forEach((name, lock) ->
+                gate.enter(
+                        name,
+                        new LockGate.Need(lock.slots(), lock.attempt().age(), lock, null),
+                        0));
+        gate.enter("a write", new LockGate.Need(SlotSet.of(16), new Age(2, 0), null, null), 0);
+
+        gate.admit(listener);
+        gate.appended(2, new Finish(holder.id(GROUP)));
+        gate.admit(listener);
+
+        assertThat(seen).containsExactly("yield", "a write", "an old one");
+        assertThat(gate.waiting()).containsExactly("a young one");
+    }
+
+    @Test
+    void damagedEntriesAreRefusedOrDecodedWhole() {
+        GrantId id = grant(0).id(GROUP);
+        Finish part = new Finish(id, 7, Bytes.utf8("writes"));
+        Random random = new Random(1);
+        int refused = 0;
+        for (TransactionEntry entry :
+                List.of(
+                        new Lock(attempt(1, 0), 1, SlotSet.of(1, 9), List.of(Bytes.utf8("q"))),
+                        new Stage(id, 1, Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c")),
+                        new Commit(attempt(1, 0), 7, List.of(part)),
+                        part,
+                        new Close(List.of(1L)),
+                        new Abort(attempt(1, 0)))) {
+            assertThat(TransactionEntry.decode(entry.encode())).isEqualTo(entry);
+            for (int round = 0; round < 1_000; round++) {
+                byte[] damaged = entry.encode().toByteArray();
+                damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+                try {
+                    assertThat(TransactionEntry.decode(Bytes.wrap(damaged)).encode().length())
+                            .isEqualTo(damaged.length);
+                } catch (IllegalArgumentException _) {
+                    refused++;
+                }
+            }
+        }
+        assertThat(refused).isPositive();
+    }
+}

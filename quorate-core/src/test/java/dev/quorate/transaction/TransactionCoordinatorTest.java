@@ -1,0 +1,204 @@
+package dev.quorate.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.transaction.CoordinatorEffect.Done;
+import dev.quorate.transaction.CoordinatorEffect.Run;
+import dev.quorate.transaction.TransactionAnswer.Verdict;
+import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionEntry.Lock;
+import dev.quorate.transaction.TransactionEntry.Stage;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class TransactionCoordinatorTest {
+    private static final NodeId SELF = new NodeId(1);
+    private final RecordingPort port = new RecordingPort();
+    private final List<Run> runs = new ArrayList<>();
+    private final List<Done> done = new ArrayList<>();
+    private final TransactionCoordinator coordinator =
+            new TransactionCoordinator(
+                    SELF,
+                    port,
+                    new Random(1),
+                    effect -> {
+                        if (effect instanceof Run run) {
+                            runs.add(run);
+                        } else if (effect instanceof Done ended) {
+                            done.add(ended);
+                        }
+                    });
+    private long lastJob;
+
+    private void begin(int readMillis, int... slots) {
+        coordinator.take(
+                new CoordinatorInput.Begin(
+                        ++lastJob,
+                        1,
+                        readMillis,
+                        slots[0],
+                        SlotSet.of(slots),
+                        List.of(),
+                        port.nanos + 5_000_000_000L));
+        coordinator.flush();
+    }
+
+    private GrantId lockTwo(int readMillis) {
+        begin(readMillis, 0, 16);
+        port.next().grant(10);
+        return port.next().grant(20);
+    }
+
+    private void ran(int bytes) {
+        Run run = runs.getLast();
+        coordinator.take(
+                new CoordinatorInput.Ran(
+                        run.run(),
+                        run.jobs().size(),
+                        bytes == 0
+                                ? List.of()
+                                : List.of(new SlotBytes(16, Bytes.wrap(new byte[bytes]))),
+                        List.of(),
+                        0));
+    }
+
+    private void pass(long millis) {
+        coordinator.flush();
+        port.nanos += millis * 1_000_000;
+        coordinator.tick();
+    }
+
+    private void askToYield(GrantId grant) {
+        coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.YIELD, grant));
+    }
+
+    @Test
+    void evenABodyWithoutWritesWaitsForItsCommit() {
+        GrantId grant = lockTwo(0);
+        ran(0);
+        askToYield(grant);
+        assertThat(port.open()).containsExactly("Commit g1");
+        assertThat(TransactionEntry.afterMicros(port.proposals.element().entry().encode()))
+                .isEqualTo(20);
+        assertThat(done).isEmpty();
+        port.next().answer(Verdict.COMMITTED);
+        assertThat(done).containsExactly(new Done(List.of(1L), null));
+    }
+
+    @Test
+    void onlyAnAbortAllowsAnotherAttempt() {
+        lockTwo(0);
+        ran(1);
+        port.next().fail();
+        pass(10);
+        port.next().answer(Verdict.ABORTED);
+        pass(10);
+        assertThat(port.open()).containsExactly("Finish g1", "Finish g2", "Lock g1", "Lock g2");
+        port.next();
+        port.next();
+        port.next().grant(30);
+        GrantId grant = port.next().grant(40);
+        ran(1);
+        port.next().answer(Verdict.OVER);
+        askToYield(grant);
+        pass(10);
+        assertThat(port.open()).isEmpty();
+        assertThat(done.getFirst().failure()).isInstanceOf(Outcome.Unknown.class);
+    }
+
+    @Test
+    void aYieldRunsTheBodyAgain() {
+        GrantId grant = lockTwo(0);
+        coordinator.take(
+                new CoordinatorInput.Extend(runs.getLast().run(), 1, SlotSet.of(32), List.of()));
+        askToYield(grant);
+        assertThat(port.open()).containsExactly("Lock g3", "Finish g2", "Lock g2");
+        port.next().grant(30);
+        port.next();
+        port.next().grant(40);
+        assertThat(runs).hasSize(2);
+        assertThat(runs.getLast().grants())
+                .extracting(held -> held.id().index())
+                .containsExactly(10L, 30L, 40L);
+    }
+
+    @Test
+    void aReaderWhoseGrantHasEndedReadsAgainWithMoreTime() {
+        lockTwo(250);
+        ran(0);
+        port.next().answer(Verdict.DONE);
+        port.next().answer(Verdict.LOST);
+        pass(10);
+        assertThat(done).isEmpty();
+        assertThat(((Lock) port.proposals.getLast().entry()).attempt().readMillis()).isEqualTo(500);
+    }
+
+    @Test
+    void transactionsOnTheSameSlotsShareAttempts() {
+        begin(0, 0, 16);
+        lockTwo(0);
+        begin(0, 16, 17);
+        begin(0, 17);
+        ran(1);
+        port.next().answer(Verdict.COMMITTED);
+        pass(1);
+        port.next().grant(30);
+        assertThat(runs).extracting(Run::jobs).containsExactly(List.of(1L, 2L), List.of(3L, 4L));
+    }
+
+    @Test
+    void aSilentGroupHoldsBackOnlyThoseThatNeedIt() {
+        begin(0, 0, 16);
+        begin(0, 0);
+        GrantId returned = port.next().grant(10);
+        port.next().fail();
+        pass(10);
+        assertThat(port.open()).containsExactly("Finish g1", "Lock g2", "Lock g1");
+        port.proposals.removeLast().grant(20);
+        assertThat(runs).extracting(Run::jobs).containsExactly(List.of(2L));
+
+        coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.PROBE, returned));
+        assertThat(port.proposals.getLast().entry()).isEqualTo(new Finish(returned));
+        pass(5_000);
+        assertThat(String.valueOf(done.getFirst().failure())).contains("TIMEOUT", "g2 is silent");
+    }
+
+    @Test
+    void largeWritesAreStagedInOrder() {
+        lockTwo(0);
+        ran(200);
+        for (int number = 1; number <= 4; number++) {
+            assertThat(((Stage) port.proposals.element().entry()).number()).isEqualTo(number);
+            port.next().answer(Verdict.DONE);
+        }
+        assertThat(port.open()).containsExactly("Commit g1");
+    }
+
+    @Test
+    void tooLargeWritesAreRefusedAndLeaveNoLock() {
+        lockTwo(0);
+        ran(1_001);
+        assertThat(port.open()).containsExactly("Finish g1", "Finish g2");
+        assertThat(String.valueOf(done.getFirst().failure())).contains("INVALID", "1001 bytes");
+        assertThat(coordinator.running()).isZero();
+    }
+
+    @Test
+    void aBatchThatIsTooLargeIsDivided() {
+        begin(0, 0, 16);
+        lockTwo(0);
+        ran(1_001);
+        port.proposals.clear();
+        pass(10);
+        port.next().grant(30);
+        port.next().grant(40);
+        assertThat(done).isEmpty();
+        assertThat(runs.getLast().jobs()).containsExactly(1L);
+    }
+}

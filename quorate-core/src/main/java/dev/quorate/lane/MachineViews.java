@@ -94,7 +94,7 @@ final class MachineViews {
         }
         throw new UnsupportedOperationException(
                 "queryEach needs a MaskedReader: implement it in the state machine or in its"
-                    + " views");
+                        + " views");
     }
 
     private @Nullable View use(long snapshot, long nowMicros) {
@@ -121,15 +121,18 @@ final class MachineViews {
     }
 
     /// Closes the views that have expired. The wall clock may jump either way.
-    void endIdle(long nowMicros, LaneLog log) {
+    ///
+    /// @throws IllegalStateException if a view has not closed cleanly since the last call
+    void endIdle(long nowMicros) {
 
         while (!views.isEmpty()
                 && Math.abs(nowMicros - views.firstEntry().getValue().usedMicros()) > IDLE_MICROS) {
             end(views.sequencedKeySet().getFirst());
         }
         if (closeFailure != null) {
-            log.warn("A view of a state machine did not close cleanly", closeFailure);
+            Exception failure = closeFailure;
             closeFailure = null;
+            throw new IllegalStateException("close() of a view has failed", failure);
         }
     }
 

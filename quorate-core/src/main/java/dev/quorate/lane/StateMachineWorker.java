@@ -486,10 +486,11 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private void endIdleExports(OpenMachine machine) {
         try {
-            machine.views().endIdle(wallMicros, log);
+
             machine.exports().endIdle(wallMicros);
+            machine.views().endIdle(wallMicros);
         } catch (RuntimeException failure) {
-            log.warn("The export of an abandoned backup did not close cleanly", failure);
+            log.warn("A view for a backup or snapshot did not close cleanly", failure);
         }
     }
 

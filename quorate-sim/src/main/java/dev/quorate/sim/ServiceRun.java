@@ -99,7 +99,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
 
     private Variant.Shape shape(Prng random) {
         SimConfig config =
-                SimConfig.drawn(random).withManySessionWrites().resized(3, 1 + random.nextInt(4));
+                SimConfig.drawn(random).withRoomForServices().resized(3, 1 + random.nextInt(4));
         Faults faults =
                 random.pick(
                         List.of(

@@ -146,15 +146,16 @@ public record SimConfig(
                         10));
     }
 
-    /// This configuration without a small limit on session writes, for clients that send many.
-    SimConfig withManySessionWrites() {
+    /// This configuration without small limits on requests: clients of services send many session
+    /// writes, and a request to every group at once, beside watches that always wait.
+    SimConfig withRoomForServices() {
         NodeLimits many =
                 new NodeLimits(
                         limits.journalCredits(),
                         limits.applyCredits(),
                         limits.logMemoryBytes(),
-                        limits.requestsMax(),
-                        limits.requestBytesMax(),
+                        Math.max(100, limits.requestsMax()),
+                        Math.max(1 << 20, limits.requestBytesMax()),
                         limits.leaderWaitNanos(),
                         NodeLimits.DEFAULT.rememberedMax());
         return new SimConfig(nodes, groups, replicas, timing, raftLimits, many, shell, load);

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.Services;
+import dev.quorate.sim.workload.BankModel;
 import dev.quorate.sim.world.RegisterState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The contract accepts correct machines and names what is wrong with others.
@@ -56,6 +63,58 @@ class StateMachineContractTest {
                         },
                 WRITES,
                 "state of the removed one");
+    }
+
+    @Test
+    void aStepThatIsAppliedInPartIsFound() {
+        List<Bytes> holds =
+                Stream.of("a", "b")
+                        .map(key ->
+                                new ServiceRequest(
+                                                "current",
+                                                key,
+                                                Bytes.utf8(
+                                                        "{\"type\":\"Hold\",\"amount\":1,\"micros\":60000000}"))
+                                        .encode(1))
+                        .toList();
+        StateMachineContract.check(() -> BankModel.SERVICES, holds);
+
+        assertViolated(
+                changingSteps(step ->
+                        new TransactionStep(
+                                List.of(), 0, step.keep(), step.locked(), step.unlocked())),
+                holds,
+                "another effect as the writes");
+        assertViolated(
+                changingSteps(step ->
+                        new TransactionStep(
+                                step.writes(), 0, List.of(), step.locked(), step.unlocked())),
+                holds,
+                "lacks a row");
+        assertViolated(
+                changingSteps(step ->
+                        new TransactionStep(
+                                step.writes(), 0, step.keep(), SlotSet.NONE, step.unlocked())),
+                holds,
+                "the timer of a locked slot runs");
+    }
+
+    private Supplier<StateMachineFactory> changingSteps(UnaryOperator<TransactionStep> change) {
+        return () ->
+                group -> {
+                    StateMachine machine = BankModel.SERVICES.open(group);
+                    return (StateMachine)
+                            Proxy.newProxyInstance(
+                                    getClass().getClassLoader(),
+                                    new Class<?>[] {TransactionalStateMachine.class},
+                                    (_, method, arguments) ->
+                                            method.getName().equals("transacting")
+                                                    ? method.invoke(
+                                                            machine,
+                                                            change.apply(
+                                                                    (TransactionStep) arguments[0]))
+                                                    : method.invoke(machine, arguments));
+                };
     }
 
     private static void assertViolated(

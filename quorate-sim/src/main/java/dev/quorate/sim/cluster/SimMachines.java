@@ -1,6 +1,7 @@
 package dev.quorate.sim.cluster;
 
 import dev.quorate.api.GoneBack;
+import dev.quorate.api.MaskedReader;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
@@ -252,7 +253,7 @@ final class SimMachines implements StateMachineFactory {
 
     /// The same with transactions.
     private final class OpenedForTransactions extends OpenedShards
-            implements TransactionalStateMachine {
+            implements TransactionalStateMachine, MaskedReader {
         private final TransactionalStateMachine able;
 
         OpenedForTransactions(
@@ -274,6 +275,12 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public Bytes transacting(TransactionStep step) {
             return able.transacting(step);
+        }
+
+        /// Only for machines that answer snapshots.
+        @Override
+        public Bytes read(Bytes query, SlotSet mask) {
+            return ((MaskedReader) able).read(query, mask);
         }
     }
 }

@@ -50,7 +50,7 @@ public record ShardRow(
     private static final List<State> STATES = List.of(State.values());
 
     /// The row as the name under which the state machine keeps it.
-    Bytes name() {
+    public Bytes name() {
         return new BytesWriter()
                 .u8(ShardChange.FORMAT)
                 .choice(STATES, state)

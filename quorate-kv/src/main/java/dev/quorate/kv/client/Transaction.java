@@ -7,24 +7,23 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
-/// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. All keys must
-/// be in one slot, because the transaction is one entry in the log of a group. Changed by the
-/// client's event loop only, which waits for the answer to `WATCH`.
+/// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. With keys of
+/// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
+/// loop only, which waits for the answer to `WATCH`.
 public final class Transaction {
     /// Largest total size of the arguments of a transaction.
     private static final long BYTES_MAX = 1 << 20;
@@ -33,11 +32,11 @@ public final class Transaction {
     private static final int NO_SLOT = -1;
 
     private final List<Queued> steps = new ArrayList<>();
-    private final Map<List<Bytes>, Watched> watched = new LinkedHashMap<>();
+    private WatchedVersions watched = new WatchedVersions();
     private int slot = NO_SLOT;
     private int watchedSlot = NO_SLOT;
 
-    /// Used if there are only messages.
+    /// Used if there are only messages, or scripts without keys.
     private int channelSlot = NO_SLOT;
 
     private long bytes;
@@ -67,26 +66,25 @@ public final class Transaction {
     }
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
-    public Plan add(CommandSpec spec, List<Bytes> request, Plan command, ClientMemory memory)
+    public Plan add(
+            CommandSpec spec,
+            List<Bytes> request,
+            Plan command,
+            ShardRoute route,
+            ClientMemory memory)
             throws RefusedException {
         Plan.OnShard one = onShard(command);
-        boolean hasKeys = spec.hasKeys();
-        if (hasKeys && slot != NO_SLOT && slot != one.slot()) {
+        boolean spansSlots = route.spansSlots();
+        boolean hasKeys = spansSlots ? !spec.keys(request).isEmpty() : spec.hasKeys();
+        if (!spansSlots && hasKeys && slot != NO_SLOT && slot != one.slot()) {
             throw crossSlot();
         }
         bytes += reserve(request, memory, bytes, BYTES_MAX, "the transaction");
         if (!isAborted) {
-            steps.add(
-                    new Queued(
-                            spec,
-                            request,
-                            switch (one) {
-                                case Plan.Write(_, KvWrite write) -> new Step.Change(write);
-                                case Plan.Read(_, KvQuery query) -> new Step.Ask(query);
-                            }));
+            steps.add(new Queued(spec, request, one.step()));
         }
         if (hasKeys) {
-            slot = one.slot();
+            slot = slot == NO_SLOT ? one.slot() : slot;
         } else {
             channelSlot = one.slot();
         }
@@ -114,14 +112,18 @@ public final class Transaction {
 
     /// A step as a part of the entry in a slot's group. Scripts get the rules that the user has
     /// now.
-    private static Step current(Step step, int target, Bytes permissions) {
+    private static Step current(Step step, int target, AccessRules rules) {
         return switch (step) {
             case Step.Change(KvWrite.Call(DataCall(_, List<Bytes> words, int max))) ->
                     new Step.Change(new KvWrite.Call(new DataCall(target, words, max)));
             case Step.Change(KvWrite.RunScript(ScriptCall script)) ->
-                    new Step.Change(new KvWrite.RunScript(script.with(permissions)));
+                    new Step.Change(
+                            new KvWrite.RunScript(
+                                    script.with(target, Bytes.utf8(rules.permissions()))));
             case Step.Ask(KvQuery.RunScript(ScriptCall script)) ->
-                    new Step.Ask(new KvQuery.RunScript(script.with(permissions)));
+                    new Step.Ask(
+                            new KvQuery.RunScript(
+                                    script.with(target, Bytes.utf8(rules.permissions()))));
             default -> step;
         };
     }
@@ -134,7 +136,12 @@ public final class Transaction {
     }
 
     /// `EXEC`.
-    public Plan execute(ClientSession session, Users users, Bytes permissions, ClientMemory memory)
+    public Plan execute(
+            ClientSession session,
+            Users users,
+            AccessRules rules,
+            ShardRoute route,
+            ClientMemory memory)
             throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
@@ -143,17 +150,17 @@ public final class Transaction {
         int keySlot = slot == NO_SLOT ? watchedSlot : slot;
         int target = keySlot == NO_SLOT ? channelSlot : keySlot;
         boolean crosses = watchedSlot != NO_SLOT && slot != NO_SLOT && watchedSlot != slot;
-        List<Watched> seen = List.copyOf(watched.values());
+        List<Watched> seen = watched.all();
         List<Queued> queued = List.copyOf(steps);
         end(memory);
         if (wasAborted) {
             throw RefusedException.because(
                     "EXECABORT Transaction discarded because of previous errors.");
         }
-        if (crosses) {
+        if (crosses && !route.spansSlots()) {
             throw crossSlot();
         }
-        return planAllowed(session, users, permissions, target, seen, queued);
+        return planAllowed(session, users, rules, route, target, seen, queued);
     }
 
     /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
@@ -161,27 +168,38 @@ public final class Transaction {
     private static Plan planAllowed(
             ClientSession session,
             Users users,
-            Bytes permissions,
+            AccessRules rules,
+            ShardRoute route,
             int target,
             List<Watched> seen,
             List<Queued> queued)
             throws RefusedException {
 
+        boolean spansSlots = route.spansSlots();
         List<Step> allowed = new ArrayList<>();
         SortedMap<Integer, Reply> denied = new TreeMap<>();
         for (int i = 0; i < queued.size(); i++) {
             Queued call = queued.get(i);
             try {
                 users.check(session, call.spec(), call.request());
-                allowed.add(current(call.step(), target, permissions));
             } catch (RefusedException refused) {
                 denied.put(i, noLongerAllowed(refused));
+                continue;
+            }
+            try {
+                if (spansSlots) {
+                    rules.checkPatterns(call.spec(), call.request());
+                }
+                allowed.add(current(call.step(), target, rules));
+            } catch (RefusedException refused) {
+                denied.put(i, refused.reply());
             }
         }
-        if (allowed.isEmpty()) {
+        if (allowed.isEmpty() && (seen.isEmpty() || route.version() < ClusterVersion.V4)) {
             return new Plan.Answer(withErrors(Reply.list(), denied));
         }
-        Plan.Write write = new Plan.Write(target, new KvWrite.Transaction(seen, allowed));
+        Step all = new Step.Change(new KvWrite.Transaction(seen, allowed));
+        Plan.OnShard write = spansSlots ? Plan.overAnySlots(target, all) : Plan.of(target, all);
         return denied.isEmpty()
                 ? write
                 : new Plan.Split(List.of(write), replies -> withErrors(replies.getFirst(), denied));
@@ -228,7 +246,9 @@ public final class Transaction {
         watchedBytes = 0;
         bytes = 0;
         steps.clear();
-        watched.clear();
+        if (watchedSlot != NO_SLOT) {
+            watched = new WatchedVersions();
+        }
         slot = NO_SLOT;
         watchedSlot = NO_SLOT;
         channelSlot = NO_SLOT;
@@ -240,16 +260,18 @@ public final class Transaction {
     public Plan watch(CommandSpec spec, List<Bytes> request, ShardRoute route, ClientMemory memory)
             throws RefusedException {
         List<Bytes> keys = spec.keys(request);
-        int slotOfKeys = DataRequests.slotOf(keys);
+        boolean spansSlots = route.spansSlots();
+        DataRequests.checkLengths(keys);
+        int slotOfKeys = DataRequests.slotOf(spansSlots ? keys.subList(0, 1) : keys);
 
         if (isOpen) {
             throw RefusedException.because("ERR WATCH inside MULTI is not allowed");
         }
-        if (watchedSlot != NO_SLOT && watchedSlot != slotOfKeys) {
+        if (!spansSlots && watchedSlot != NO_SLOT && watchedSlot != slotOfKeys) {
             throw crossSlot();
         }
-        // a client may watch the same keys again and again; the first fingerprint counts
-        if (watched.containsKey(keys)) {
+        // a client may watch the same keys again and again; the first version counts
+        if (watched.includes(keys)) {
             return new Plan.Answer(Reply.OK);
         }
         watchedBytes +=
@@ -260,19 +282,8 @@ public final class Transaction {
                         Limits.COMMAND_BYTES_MAX,
                         "the list of watched keys");
         watchedSlot = slotOfKeys;
-        return new Plan.Exclusive(() -> fingerprint(slotOfKeys, keys, route), 64, true);
-    }
-
-    private CompletableFuture<Reply> fingerprint(
-            int slotOfKeys, List<Bytes> keys, ShardRoute route) {
-        return route.read(slotOfKeys, new KvQuery.Fingerprint(keys), /* allowReplica= */ false)
-                .thenApply(reply -> {
-                    if (reply instanceof Reply.Bulk(Bytes fingerprint)) {
-                        watched.put(keys, new Watched(keys, fingerprint));
-                        return Reply.OK;
-                    }
-                    return reply;
-                });
+        WatchedVersions versions = watched;
+        return new Plan.Exclusive(() -> versions.add(keys, route), 64, true);
     }
 
     /// `UNWATCH`.

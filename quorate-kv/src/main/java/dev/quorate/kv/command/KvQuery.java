@@ -70,9 +70,17 @@ public sealed interface KvQuery {
     /// A command that the group parses itself. Those that wait are answered when they need not.
     record Call(DataCall call) implements KvQuery {}
 
-    /// A hash value of the state of some keys, which changes with them. For WATCH.
+    /// A hash value of the state of some keys, which changes with them. For RESTORE, and for WATCH
+    /// before cluster version 4.
     record Fingerprint(List<Bytes> keys) implements KvQuery {
         public Fingerprint {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    /// WATCH: the version of each key, in 8 bytes; nil if [KvWrite.KeepVersions] is needed first.
+    record Versions(List<Bytes> keys) implements KvQuery {
+        public Versions {
             keys = List.copyOf(keys);
         }
     }

@@ -139,9 +139,17 @@ public sealed interface KvWrite {
         }
     }
 
+    /// WATCH, from cluster version 4 on: the group keeps the versions of these keys for a while.
+    /// The reply is that to [KvQuery.Versions].
+    record KeepVersions(List<Bytes> keys) implements KvWrite {
+        public KeepVersions {
+            keys = List.copyOf(keys);
+        }
+    }
+
     /// WATCH: some keys as a client has seen them.
     ///
-    /// @param fingerprint the answer to [KvQuery.Fingerprint]
+    /// @param fingerprint the answer to [KvQuery.Fingerprint], or the version of a single key
     record Watched(List<Bytes> keys, Bytes fingerprint) {
         public Watched {
             keys = List.copyOf(keys);

@@ -16,6 +16,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Encoding of queries: a version, an opcode, then the fields in the order of the record.
 public final class QueryCodec {
@@ -41,6 +42,8 @@ public final class QueryCodec {
     private static final int EVENTS = 19;
     private static final int COUNT = 20;
     private static final int FOLLOW = 21;
+    private static final int VERSIONS = 22;
+    private static final int ROWS = 23;
 
     /// In the order of their encoded numbers: append only.
     private static final List<Form> FORMS =
@@ -65,6 +68,7 @@ public final class QueryCodec {
                     out.u8(RANGE).bytes(key).i64(first).i64(last);
             case KvQuery.Type(Bytes key) -> out.u8(TYPE).bytes(key);
             case ExpiryOf(Bytes key, Form form) -> out.u8(EXPIRY_OF).bytes(key).choice(FORMS, form);
+            case KvQuery.Versions(List<Bytes> keys) -> out.u8(VERSIONS).list(keys);
             case Size() -> out.u8(SIZE);
             case KvQuery.Count(VShardSet vshards, boolean isAll) ->
                     out.u8(COUNT).bytes(vshards.bits()).u8(isAll ? 1 : 0);
@@ -119,6 +123,7 @@ public final class QueryCodec {
                     case RANGE -> new Range(in.bytes(), in.i64(), in.i64());
                     case TYPE -> new KvQuery.Type(in.bytes());
                     case EXPIRY_OF -> new ExpiryOf(in.bytes(), in.choice(FORMS));
+                    case VERSIONS -> new KvQuery.Versions(in.list());
                     case SIZE -> new Size();
                     case COUNT -> new KvQuery.Count(vshards(in), in.below(2) == 1);
                     case CALL -> new KvQuery.Call(DataCall.read(in));
@@ -155,5 +160,21 @@ public final class QueryCodec {
             throw new MalformedBytes("a set of vShards of " + bits.length() + " bytes");
         }
         return new VShardSet(bits);
+    }
+
+    /// Begins a transaction's query for rows, which is no [KvQuery].
+    public static BytesWriter beginRows() {
+        return new BytesWriter().u8(VERSION).u8(ROWS);
+    }
+
+    /// What follows [#beginRows]; null for another query.
+    public static @Nullable BytesReader rows(Bytes encoded) {
+        if (encoded.length() < 2 || encoded.at(0) != VERSION || encoded.at(1) != ROWS) {
+            return null;
+        }
+        BytesReader in = new BytesReader(encoded);
+        in.u8();
+        in.u8();
+        return in;
     }
 }

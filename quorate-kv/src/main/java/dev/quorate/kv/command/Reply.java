@@ -34,6 +34,10 @@ public sealed interface Reply {
     /// An error that is the result of a command, whatever its text: scripts choose their own.
     record Failure(String text) implements AnyError {}
 
+    /// A script has used a key outside of its slot, and its entry was rolled back. No script can
+    /// return this type, so it is safe to run the script again as a transaction.
+    record OtherSlots(String text) implements AnyError {}
+
     /// The cluster has not delivered a result. Only this type leads to retries; no state machine
     /// returns it.
     record Unserved(Cause cause, String text) implements AnyError {

@@ -21,6 +21,7 @@ public final class ReplyCodec {
     private static final int MEMBERS = 9;
     private static final int SCORED = 10;
     private static final int KEYED = 11;
+    private static final int OTHER_SLOTS = 12;
     private static final int DEPTH_MAX = 8;
 
     private ReplyCodec() {}
@@ -47,6 +48,7 @@ public final class ReplyCodec {
             case Reply.Nil() -> out.u8(NIL);
             case Reply.NoSequence() -> out.u8(NO_SEQUENCE);
             case Reply.Simple(String text) -> out.u8(SIMPLE).bytes(Bytes.utf8(text));
+            case Reply.OtherSlots(String text) -> out.u8(OTHER_SLOTS).bytes(Bytes.utf8(text));
             case Reply.AnyError error -> out.u8(ERROR).bytes(Bytes.utf8(error.text()));
             case Reply.Int(long value) -> out.u8(NUMBER).i64(value);
             case Reply.Bulk(Bytes value) -> out.u8(BULK).bytes(value);
@@ -74,6 +76,7 @@ public final class ReplyCodec {
             case NO_SEQUENCE -> new Reply.NoSequence();
             case SIMPLE -> new Reply.Simple(in.bytes().toUtf8());
             case ERROR -> new Reply.Failure(in.bytes().toUtf8());
+            case OTHER_SLOTS -> new Reply.OtherSlots(in.bytes().toUtf8());
             case NUMBER -> new Reply.Int(in.i64());
             case BULK -> new Reply.Bulk(in.bytes());
             case SEQUENCE -> new Reply.Sequence(items(in, depth));

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// A script to be run by a group.
 ///
-/// @param slot the only slot whose keys the script may use
+/// @param slot the only slot whose keys the script may use in a log entry
 /// @param valueBytesMax longest value that it may write, in bytes
 /// @param permissions rules of the user, as in `ACL LIST`; empty if the user may do everything
 public record ScriptCall(
@@ -25,9 +25,9 @@ public record ScriptCall(
         arguments = List.copyOf(arguments);
     }
 
-    /// The same call with other permissions.
-    public ScriptCall with(Bytes otherPermissions) {
-        return new ScriptCall(slot, script, keys, arguments, valueBytesMax, otherPermissions);
+    /// The same call with another slot and other permissions.
+    public ScriptCall with(int otherSlot, Bytes otherPermissions) {
+        return new ScriptCall(otherSlot, script, keys, arguments, valueBytesMax, otherPermissions);
     }
 
     /// Whether the permissions have selectors, which older builds do not support.

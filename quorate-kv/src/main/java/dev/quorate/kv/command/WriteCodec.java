@@ -20,6 +20,7 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Encoding of writes: a header, an opcode, then the fields in the order of the record. The header
 /// is the byte 1, or the byte 2 and the cluster version whose semantics apply, from 4 on. Steps of
@@ -53,7 +54,11 @@ public final class WriteCodec {
 
     // since cluster version 3
     private static final int RUN_SCRIPT_WITH_SELECTORS = 19;
+
+    // since cluster version 4
     private static final int BATCH = 20;
+    private static final int KEEP_VERSIONS = 21;
+    private static final int ROWS = 22;
 
     /// Result of [#versionOf] for writes that this build does not support.
     public static final int UNKNOWN = Integer.MAX_VALUE;
@@ -114,6 +119,7 @@ public final class WriteCodec {
                 expiry(e, out);
                 out.u8(onlyIfNone ? 1 : 0).u8(onlyIfSome ? 1 : 0).choice(BOUNDS, bound);
             }
+            case KvWrite.KeepVersions(List<Bytes> keys) -> out.u8(KEEP_VERSIONS).list(keys);
             case Persist(Bytes key) -> out.u8(PERSIST).bytes(key);
             case KvWrite.SetIf set -> {
                 out.u8(SET_IF).bytes(set.key()).bytes(set.value());
@@ -180,7 +186,7 @@ public final class WriteCodec {
     }
 
     private static int versionOfOpcode(int opcode, Bytes encoded) {
-        if (opcode == BATCH && encoded.at(0) == VERSIONED) {
+        if (opcode >= BATCH && opcode <= ROWS && encoded.at(0) == VERSIONED) {
             return ClusterVersion.V4;
         }
         if (opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
@@ -216,7 +222,7 @@ public final class WriteCodec {
         if (writes.isEmpty()
                 || writes.stream()
                         .anyMatch(one ->
-                                one.length() < 2 || one.at(0) != VERSION || one.at(1) == BATCH)) {
+                                one.length() < 2 || one.at(0) != VERSION || one.at(1) >= BATCH)) {
             throw new MalformedBytes("an empty or nested batch");
         }
         return new KvWrite.Batch(writes.stream().map(WriteCodec::decode).toList());
@@ -236,7 +242,7 @@ public final class WriteCodec {
                             && kind == 1
                             && (step.at(0) != VERSION
                                     || step.at(1) == TRANSACTION
-                                    || step.at(1) == BATCH);
+                                    || step.at(1) >= BATCH);
             if (isNested || kind < 1 || kind > 2) {
                 throw new MalformedBytes("a step of kind " + kind);
             }
@@ -287,6 +293,7 @@ public final class WriteCodec {
                             in.below(2) == 1,
                             in.below(2) == 1,
                             in.choice(BOUNDS));
+            case KEEP_VERSIONS -> new KvWrite.KeepVersions(in.list());
             case PERSIST -> new Persist(in.bytes());
             case TRANSACTION -> transaction(in);
             case BATCH -> batch(in.list());
@@ -363,5 +370,26 @@ public final class WriteCodec {
                         + " and opcode "
                         + (encoded.at(2) & 0xff)
                 : "format " + (encoded.at(0) & 0xff) + " and opcode " + (encoded.at(1) & 0xff);
+    }
+
+    /// Begins the rows that a transaction has changed. They are no [KvWrite]: only the holder of a
+    /// lock may send them.
+    public static BytesWriter beginRows() {
+        return new BytesWriter().u8(VERSIONED).u8(ClusterVersion.V4).u8(ROWS);
+    }
+
+    /// What follows [#beginRows]; null for another write.
+    public static @Nullable BytesReader rows(Bytes encoded) {
+        if (encoded.length() < 3
+                || encoded.at(0) != VERSIONED
+                || encoded.at(1) != ClusterVersion.V4
+                || encoded.at(2) != ROWS) {
+            return null;
+        }
+        BytesReader in = new BytesReader(encoded);
+        in.u8();
+        in.u8();
+        in.u8();
+        return in;
     }
 }

@@ -2,7 +2,6 @@ package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Sorted key–value store of bytes, shared by all groups of a node.
 ///
@@ -10,17 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// store contains all writes up to some point and none after it (rule R3); only the rows of a
 /// [Load] may survive independently, also in part. Thread-safe, but no method may be called after
 /// [#close].
-public interface Engine extends AutoCloseable {
-    /// The value of a row, or null.
-    @Nullable Bytes get(Bytes key);
-
-    /// Visits rows in order, from `from` inclusive to `to` exclusive, until the visitor returns
-    /// false. An inverted range is empty.
-    void scan(Bytes from, Bytes to, Visitor visitor);
-
-    /// Like [#scan], from the last row to the first.
-    void scanBack(Bytes from, Bytes to, Visitor visitor);
-
+public interface Engine extends RowSource, AutoCloseable {
     /// Writes all rows of the set atomically. The write is not durable before [#flush].
     ///
     /// @return number of this write; later writes have higher numbers

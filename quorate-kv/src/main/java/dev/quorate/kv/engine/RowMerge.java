@@ -31,7 +31,7 @@ public final class RowMerge implements Engine.Visitor {
     ///
     /// @param changes empty values for removed rows; sorted by [RowOrder#UNSIGNED]
     public static void scan(
-            Engine engine,
+            RowSource engine,
             NavigableMap<Bytes, Optional<Bytes>> changes,
             Bytes from,
             Bytes to,
@@ -48,7 +48,7 @@ public final class RowMerge implements Engine.Visitor {
     ///
     /// @param changes as for [#scan]
     public static void scanBack(
-            Engine engine,
+            RowSource engine,
             NavigableMap<Bytes, Optional<Bytes>> changes,
             Bytes from,
             Bytes to,

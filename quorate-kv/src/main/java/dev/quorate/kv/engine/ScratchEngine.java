@@ -1,35 +1,43 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads another engine and keeps all changes in memory, to try entries without changing the store.
-/// Takes no snapshots. Not thread-safe.
+/// Reads another engine and keeps all changes in memory, to try entries or run a transaction. Takes
+/// no snapshots. Not thread-safe.
 public final class ScratchEngine implements Engine {
-    private final Engine stored;
-    private final UnwrittenRows changes = new UnwrittenRows();
+    private final RowSource stored;
+    private final NavigableMap<Bytes, Optional<Bytes>> changes = new TreeMap<>(RowOrder.UNSIGNED);
     private long lastWrite;
 
     /// Creates a view of an engine, which remains open when this one is closed.
-    public ScratchEngine(Engine stored) {
+    public ScratchEngine(RowSource stored) {
         this.stored = stored;
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return changes.get(key, unchanged -> Optional.ofNullable(stored.get(unchanged)))
-                .orElse(null);
+        Optional<Bytes> change = changes.get(key);
+        return change == null ? stored.get(key) : change.orElse(null);
+    }
+
+    /// All changes, in the order of their rows; empty values for removed rows.
+    public Map<Bytes, Optional<Bytes>> changes() {
+        return changes;
     }
 
     @Override
     public void scan(Bytes from, Bytes to, Visitor visitor) {
-        RowMerge.scan(stored, changes.sorted(), from, to, visitor);
+        RowMerge.scan(stored, changes, from, to, visitor);
     }
 
     @Override
     public void scanBack(Bytes from, Bytes to, Visitor visitor) {
-        RowMerge.scanBack(stored, changes.sorted(), from, to, visitor);
+        RowMerge.scanBack(stored, changes, from, to, visitor);
     }
 
     @Override
@@ -58,7 +66,7 @@ public final class ScratchEngine implements Engine {
 
     @Override
     public boolean persistent() {
-        return stored.persistent();
+        return stored instanceof Engine engine && engine.persistent();
     }
 
     @Override

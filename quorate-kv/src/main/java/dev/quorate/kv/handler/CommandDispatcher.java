@@ -246,10 +246,10 @@ public final class CommandDispatcher {
         }
     }
 
-    /// The rules of a client's user, for scripts.
-    Bytes permissions(ClientSession session) {
+    /// The rules of a client's user.
+    AccessRules rulesOf(ClientSession session) {
         AccessRules rules = clients.users().find(session.user());
-        return Bytes.utf8((rules == null ? AccessRules.NOTHING : rules).permissions());
+        return rules == null ? AccessRules.NOTHING : rules;
     }
 
     /// Plans a command between `MULTI` and `EXEC`.
@@ -257,7 +257,7 @@ public final class CommandDispatcher {
         return switch (call.spec().dispatch().inTransaction()) {
             case QUEUED ->
                     call.transaction()
-                            .add(call.spec(), call.request(), planner.plan(call), memory());
+                            .add(call.spec(), call.request(), planner.plan(call), route, memory());
             case REFUSED ->
                     throw RefusedException.because(
                             "ERR " + call.spec().name() + " is not allowed in a transaction");

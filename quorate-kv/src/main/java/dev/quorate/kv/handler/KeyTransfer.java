@@ -27,8 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Executes commands that take a value out of its slot: `DUMP`, `RESTORE`, and `RENAME` and `COPY`
-/// between slots for clients that do not know about slots. Cluster clients use the first two.
+/// Executes `DUMP` and `RESTORE`, with which cluster clients take a value out of its slot.
 final class KeyTransfer {
     private static final CommandFamily<CommandPlanner> GENERIC =
             new CommandFamily<>(CommandGroup.GENERIC);
@@ -60,7 +59,7 @@ final class KeyTransfer {
     private static final long ANSWER_BYTES = 64;
 
     /// How often a value is read again because it has changed meanwhile.
-    private static final int ATTEMPTS_MAX = 100;
+    static final int ATTEMPTS_MAX = 100;
 
     private final ShardRoute route;
     private final DataRequests requests;
@@ -90,26 +89,12 @@ final class KeyTransfer {
                 false);
     }
 
-    /// Plans a `COPY` between slots.
-    Plan planCopy(List<Bytes> request) throws RefusedException {
-        boolean replaces = replacesCopy(request);
-        return blocking(() -> copy(request.get(1), request.get(2), replaces), ANSWER_BYTES, false);
-    }
-
-    /// Plans a `RENAME` or `RENAMENX` between slots.
-    Plan planRename(List<Bytes> request, boolean replaces) {
-        return blocking(
-                () -> rename(request.get(1), request.get(2), replaces),
-                Limits.ANSWER_BYTES_MAX,
-                false);
-    }
-
     private static Reply busy() {
         return new Reply.Failure("BUSYKEY Target key name already exists.");
     }
 
     /// Several commands of a group follow each other, so they need a thread.
-    private static Plan blocking(Callable<Reply> action, long answerBytes, boolean isRead) {
+    static Plan blocking(Callable<Reply> action, long answerBytes, boolean isRead) {
         return new Plan.Exclusive(
                 () -> {
                     CompletableFuture<Reply> answer = new CompletableFuture<>();
@@ -156,28 +141,6 @@ final class KeyTransfer {
         }
     }
 
-    /// Reads the options `DB 0` and `REPLACE` of `COPY`.
-    private static boolean replacesCopy(List<Bytes> request) throws RefusedException {
-        boolean replaces = false;
-        for (int i = 3; i < request.size(); i++) {
-            String option = CommandSpec.lower(request.get(i));
-            if (option.equals("replace")) {
-                replaces = true;
-            } else if (option.equals("db") && i + 1 < request.size()) {
-                i++;
-                long database =
-                        Decimal.parse(request.get(i)).orElseThrow(RefusedException::notAnInteger);
-                if (database != 0) {
-                    throw RefusedException.because(
-                            "ERR Copying to another database is not allowed in cluster mode");
-                }
-            } else {
-                throw RefusedException.syntax();
-            }
-        }
-        return replaces;
-    }
-
     private Reply dump(Bytes key) throws RefusedException {
         DumpedValue value = read(key);
         if (value == null) {
@@ -190,7 +153,7 @@ final class KeyTransfer {
     }
 
     /// The value of a key; null if there is none.
-    private @Nullable DumpedValue read(Bytes key) throws RefusedException {
+    @Nullable DumpedValue read(Bytes key) throws RefusedException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             String name = typeOf(key);
             if (name.equals("none")) {
@@ -211,7 +174,7 @@ final class KeyTransfer {
         throw changing(key);
     }
 
-    private static RefusedException changing(Bytes key) {
+    static RefusedException changing(Bytes key) {
         return RefusedException.because(
                 "ERR key '" + key.toUtf8() + "' changes all the time: try again later");
     }
@@ -223,7 +186,7 @@ final class KeyTransfer {
                 : "none";
     }
 
-    private Reply ask(Bytes key, List<Bytes> words) throws RefusedException {
+    Reply ask(Bytes key, List<Bytes> words) throws RefusedException {
         return step(words) instanceof Step.Ask(KvQuery query) ? ask(key, query) : Reply.NIL;
     }
 
@@ -242,14 +205,14 @@ final class KeyTransfer {
         return requests.step(spec, words);
     }
 
-    private static Reply succeeded(Reply reply) throws RefusedException {
+    static Reply succeeded(Reply reply) throws RefusedException {
         if (reply instanceof Reply.AnyError error) {
             throw RefusedException.of(error);
         }
         return reply;
     }
 
-    private Watched watch(Bytes key) throws RefusedException {
+    Watched watch(Bytes key) throws RefusedException {
         List<Bytes> keys = List.of(key);
         return succeeded(ask(key, new KvQuery.Fingerprint(keys))) instanceof Reply.Bulk(Bytes seen)
                 ? new Watched(keys, seen)
@@ -260,7 +223,7 @@ final class KeyTransfer {
     ///
     /// @param expiry see [Options]
     /// @return false if the key exists and must not be replaced
-    private boolean create(Bytes key, DumpedValue value, List<Bytes> expiry, boolean replaces)
+    boolean create(Bytes key, DumpedValue value, List<Bytes> expiry, boolean replaces)
             throws RefusedException {
         List<Step> steps = new ArrayList<>();
         if (replaces) {
@@ -285,7 +248,7 @@ final class KeyTransfer {
     }
 
     /// @return false if a watched key has changed
-    private boolean isDone(Bytes key, KvWrite.Transaction transaction) throws RefusedException {
+    boolean isDone(Bytes key, KvWrite.Transaction transaction) throws RefusedException {
         Reply reply = succeeded(route.write(slotOf(key), transaction).join());
         if (reply instanceof Reply.Sequence(List<Reply> answers)) {
             for (Reply answer : answers) {
@@ -294,67 +257,5 @@ final class KeyTransfer {
             return true;
         }
         return false;
-    }
-
-    /// The command that sets the expiry of a key, see [Options].
-    private List<Bytes> expiryOf(Bytes key) throws RefusedException {
-        Reply expires = succeeded(ask(key, List.of(Bytes.utf8("pexpiretime"), key)));
-        return expires instanceof Reply.Int(long millis) && millis > 0
-                ? List.of(Bytes.utf8("pexpireat"), Bytes.utf8(Long.toString(millis)))
-                : List.of();
-    }
-
-    private Reply copy(Bytes from, Bytes to, boolean replaces) throws RefusedException {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            Watched before = watch(from);
-            DumpedValue value = read(from);
-            List<Bytes> expiry = expiryOf(from);
-            if (value == null) {
-                return new Reply.Int(0);
-            }
-            // value and expiry must be of the same moment
-            if (watch(from).equals(before)) {
-                return new Reply.Int(create(to, value, expiry, replaces) ? 1 : 0);
-            }
-        }
-        throw changing(from);
-    }
-
-    /// Other clients may see both keys for a moment.
-    private Reply rename(Bytes from, Bytes to, boolean replaces) throws RefusedException {
-        boolean isCopied = false;
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            Watched before = watch(from);
-            DumpedValue value = read(from);
-            List<Bytes> expiry = expiryOf(from);
-            if (value == null) {
-                // once it is copied, another client has deleted it
-                return isCopied ? renamed(replaces) : new Reply.Failure("ERR no such key");
-            }
-            if (!create(to, value, expiry, replaces || isCopied)) {
-                return new Reply.Int(0);
-            }
-            isCopied = true;
-            Step delete = new Step.Change(new KvWrite.Delete(List.of(from)));
-            if (isDeleted(from, new KvWrite.Transaction(List.of(before), List.of(delete)))) {
-                return renamed(replaces);
-            }
-        }
-        throw changing(from);
-    }
-
-    private static Reply renamed(boolean replaces) {
-        return replaces ? Reply.OK : new Reply.Int(1);
-    }
-
-    private boolean isDeleted(Bytes from, KvWrite.Transaction delete) throws RefusedException {
-        try {
-            return isDone(from, delete);
-        } catch (RefusedException refused) {
-            throw RefusedException.of(
-                    Reply.Unserved.unknown(
-                            "the key has its new name, and perhaps also the old one: "
-                                    + refused.getMessage()));
-        }
     }
 }

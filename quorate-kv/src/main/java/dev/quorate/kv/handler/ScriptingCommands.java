@@ -95,7 +95,8 @@ final class ScriptingCommands {
 
     private Plan run(Call client, boolean isNamed) throws RefusedException {
         List<Bytes> request = client.request();
-        Bytes permissions = client.server().permissions(client.session());
+        Bytes permissions = Bytes.utf8(client.server().rulesOf(client.session()).permissions());
+        boolean spansSlots = client.server().route().spansSlots();
         long count = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
         if (count < 0 || count > request.size() - 3) {
             throw RefusedException.because(
@@ -105,7 +106,10 @@ final class ScriptingCommands {
         }
         int firstArgument = 3 + (int) count;
         List<Bytes> keys = request.subList(3, firstArgument);
-        int slot = keys.isEmpty() ? ownSlot() : DataRequests.slotOf(keys);
+        int slot =
+                keys.isEmpty()
+                        ? ownSlot()
+                        : new DataRequests(valueBytesMax, spansSlots).firstSlot(keys);
         Bytes script = isNamed ? scripts.find(CommandSpec.lower(request.get(1))) : request.get(1);
         if (script == null) {
             throw RefusedException.because("NOSCRIPT No matching script. Please use EVAL.");
@@ -115,9 +119,11 @@ final class ScriptingCommands {
         }
         List<Bytes> arguments = request.subList(firstArgument, request.size());
         ScriptCall call = new ScriptCall(slot, script, keys, arguments, valueBytesMax, permissions);
-        return client.spec().has(CommandFlag.READONLY)
-                ? new Plan.Read(slot, new KvQuery.RunScript(call))
-                : new Plan.Write(slot, new KvWrite.RunScript(call));
+        KvWrite.Step step =
+                client.spec().has(CommandFlag.READONLY)
+                        ? new KvWrite.Step.Ask(new KvQuery.RunScript(call))
+                        : new KvWrite.Step.Change(new KvWrite.RunScript(call));
+        return spansSlots ? Plan.overAnySlots(slot, step) : Plan.of(slot, step);
     }
 
     /// A slot that this node leads, if there is one, so that the client is not redirected.

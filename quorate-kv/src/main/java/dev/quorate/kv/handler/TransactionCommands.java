@@ -34,9 +34,7 @@ final class TransactionCommands {
                             .alsoIn(AclCategory.SLOW)
                             .notIn(AclCategory.FAST)
                             .doc("1.2.0", "O(N)", "Executes the commands since MULTI as one.")
-                            .differs(
-                                    "All keys must be in one slot, also of clients without cluster"
-                                            + " support.")
+                            .differs("On the cluster port, all keys must be in one slot.")
                             .runs(TransactionCommands::execute),
                     TRANSACTIONS
                             .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
@@ -56,9 +54,7 @@ final class TransactionCommands {
                                     "2.2.0",
                                     "O(N)",
                                     "Lets the next EXEC fail if one of these keys changes.")
-                            .differs(
-                                    "A key that has its earlier value and expiry again counts as"
-                                            + " unchanged.")
+                            .differs("See [transactions](#transactions).")
                             .runs(TransactionCommands::watch));
 
     private TransactionCommands() {}
@@ -69,7 +65,8 @@ final class TransactionCommands {
                 .execute(
                         call.session(),
                         server.clients().users(),
-                        server.permissions(call.session()),
+                        server.rulesOf(call.session()),
+                        server.route(),
                         server.memory());
     }
 

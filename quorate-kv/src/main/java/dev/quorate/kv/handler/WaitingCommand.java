@@ -4,6 +4,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
@@ -11,16 +12,20 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.state.StepKeys;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A command such as `BLPOP` or `XREAD`, which is tried again when its keys have elements, until it
-/// succeeds or its time is over. The group itself never waits with a write.
+/// succeeds or its time is over. It waits without locks, with one query for each slot.
 final class WaitingCommand {
     /// Memory reserved for an answer: much less than the largest one, because many clients may
     /// wait.
@@ -37,6 +42,9 @@ final class WaitingCommand {
     private final int slot;
     private final DataCall call;
 
+    /// Whether the keys are in several slots.
+    private final boolean isAcross;
+
     /// Present for commands on streams.
     private volatile @Nullable StreamReading reading;
 
@@ -50,14 +58,14 @@ final class WaitingCommand {
 
     private WaitingCommand(
             CommandSpec spec,
-            int slot,
-            DataCall call,
+            Plan.OnShard plan,
             @Nullable StreamReading reading,
             long timeoutNanos,
             ShardRoute route) {
         this.spec = spec;
-        this.slot = slot;
-        this.call = call;
+        this.slot = plan.slot();
+        this.call = Objects.requireNonNull(StepKeys.callOf(plan.step()));
+        this.isAcross = plan instanceof Plan.Across;
         this.reading = reading;
         this.timeoutNanos = timeoutNanos;
         this.route = route;
@@ -72,12 +80,7 @@ final class WaitingCommand {
         if (!spec.has(CommandFlag.BLOCKING)) {
             return plan;
         }
-        DataCall call =
-                switch (plan) {
-                    case Plan.Write(_, KvWrite.Call(DataCall write)) -> write;
-                    case Plan.Read(_, KvQuery.Call(DataCall read)) -> read;
-                    default -> throw new IllegalStateException("a command that cannot wait");
-                };
+
         StreamReading reading = spec.reading(request);
         if (reading != null && !reading.waits()) {
             return plan;
@@ -87,15 +90,14 @@ final class WaitingCommand {
                 reading == null
                         ? timeoutNanos(isFirst ? request.get(1) : request.getLast())
                         : timeoutNanos(reading.blockMillis());
-        int slot = plan.slot();
+
         return new Plan.Exclusive(
                 () -> {
-                    WaitingCommand command =
-                            new WaitingCommand(spec, slot, call, reading, nanos, route);
+                    WaitingCommand command = new WaitingCommand(spec, plan, reading, nanos, route);
                     if (reading != null && reading.readsAfterLast()) {
                         command.await();
                     } else {
-                        command.attempt(call);
+                        command.attempt(command.call);
                     }
                     return command.answer;
                 },
@@ -128,11 +130,41 @@ final class WaitingCommand {
     /// Executes the command, unless the client has gone.
     private void attempt(DataCall attempted) {
         if (!answer.isDone()) {
-            CompletableFuture<Reply> asked =
-                    spec.has(CommandFlag.READONLY)
-                            ? route.read(slot, new KvQuery.Call(attempted), false)
-                            : route.write(slot, new KvWrite.Call(attempted));
-            var _ = asked.thenAccept(reply -> attempted(attempted, reply));
+            var _ = execute(attempted).thenAccept(reply -> attempted(attempted, reply));
+        }
+    }
+
+    private CompletableFuture<Reply> execute(DataCall executed) {
+        KvWrite.Step step =
+                spec.has(CommandFlag.READONLY)
+                        ? new KvWrite.Step.Ask(new KvQuery.Call(executed))
+                        : new KvWrite.Step.Change(new KvWrite.Call(executed));
+        return isAcross
+                ? untilAnswer(route.execute(Plan.overAnySlots(executed.slot(), step)))
+                : route.execute(Plan.of(slot, step));
+    }
+
+    /// Withdraws a request when the client has gone.
+    private CompletableFuture<Reply> untilAnswer(CompletableFuture<Reply> asked) {
+        // unlike a callback for each request, this leaves nothing behind in an answer that is far
+        // off
+        var _ = CompletableFuture.anyOf(answer, asked).whenComplete((_, _) -> asked.cancel(false));
+        return asked;
+    }
+
+    /// The slots reply in any order, so all keys are tried, in the order of the command. If one has
+    /// another type by now, only the key with elements is.
+    private void attemptAll(Bytes ready) {
+        if (!answer.isDone()) {
+            var _ =
+                    execute(call)
+                            .thenAccept(reply -> {
+                                if (reply.equals(Elements.WRONG_TYPE)) {
+                                    attempt(forKey(ready));
+                                } else {
+                                    attempted(call, reply);
+                                }
+                            });
         }
     }
 
@@ -169,14 +201,37 @@ final class WaitingCommand {
             answer.complete(new Reply.NoSequence());
             return;
         }
-        CompletableFuture<Reply> ready =
-                route.await(
-                        slot,
-                        new KvQuery.Call(awaited()),
-                        Duration.ofNanos(Math.min(left, QUERY.toNanos())));
-        // unlike a callback for each query, this leaves nothing behind in an answer that is far off
-        var _ = CompletableFuture.anyOf(answer, ready).whenComplete((_, _) -> ready.cancel(false));
-        var _ = ready.thenAccept(reply -> awaited(reply));
+        Duration time = Duration.ofNanos(Math.min(left, QUERY.toNanos()));
+        CompletableFuture<Reply> ready;
+        if (!isAcross) {
+            ready = route.await(slot, new KvQuery.Call(awaited()), time);
+        } else if (isFirst && spec.has(CommandFlag.READONLY)) {
+            ready = execute(awaited());
+        } else {
+            ready = awaitAnySlot(time);
+        }
+        var _ = untilAnswer(ready).thenAccept(reply -> awaited(reply));
+    }
+
+    private CompletableFuture<Reply> awaitAnySlot(Duration time) {
+        List<Bytes> keys = spec.keys(call.words());
+        int sources = spec.dispatch().blocking() == Blocking.ON_SOURCE ? 1 : keys.size();
+        Map<Integer, List<Integer>> positions = new TreeMap<>();
+        for (int i = 0; i < sources; i++) {
+            positions.computeIfAbsent(StepKeys.slotOf(keys.get(i)), _ -> new ArrayList<>()).add(i);
+        }
+        CompletableFuture<Reply> first = new CompletableFuture<>();
+        StreamReading wanted = reading;
+        positions.forEach((own, some) -> {
+            DataCall part =
+                    wanted == null
+                            ? forKeys(some.stream().map(keys::get).toList())
+                            : new DataCall(own, wanted.only(some).waiting(), call.valueBytesMax());
+            CompletableFuture<Reply> asked = route.await(own, new KvQuery.Call(part), time);
+            var _ = asked.thenAccept(first::complete);
+            var _ = first.whenComplete((_, _) -> asked.cancel(false));
+        });
+        return first;
     }
 
     private DataCall awaited() {
@@ -194,6 +249,10 @@ final class WaitingCommand {
         } else if (reply instanceof Reply.AnyError) {
             // the query's time is over, or there is no leader
             later(this::await);
+        } else if (isAcross && wanted != null && reply instanceof Reply.Keyed) {
+            attempt(new DataCall(slot, wanted.withoutWaiting(), call.valueBytesMax()));
+        } else if (isAcross && reply instanceof Reply.Bulk(Bytes key)) {
+            attemptAll(key);
         } else if (reply instanceof Reply.Keyed) {
             answer.complete(reply);
         } else if (reply instanceof Reply.Sequence(List<Reply> ids)) {
@@ -217,6 +276,11 @@ final class WaitingCommand {
 
     /// The command for one of its keys only: others may have values of another type by now.
     private DataCall forKey(Bytes key) {
+        return forKeys(List.of(key));
+    }
+
+    /// The command for some keys of one slot.
+    private DataCall forKeys(List<Bytes> keys) {
         boolean hasTarget = spec.dispatch().blocking() == Blocking.ON_SOURCE;
         if (hasTarget || reading != null) {
             return call;
@@ -225,11 +289,11 @@ final class WaitingCommand {
         boolean isCounted = spec.dispatch().blocking() == Blocking.ON_COUNTED_KEYS;
         List<Bytes> changed = new ArrayList<>(words.subList(0, isCounted ? 2 : 1));
         if (isCounted) {
-            changed.add(Bytes.utf8("1"));
+            changed.add(Bytes.utf8(Integer.toString(keys.size())));
         }
         int lastKey = (isCounted ? 2 : 0) + spec.keys(words).size();
-        changed.add(key);
+        changed.addAll(keys);
         changed.addAll(words.subList(lastKey + 1, words.size()));
-        return new DataCall(slot, changed, call.valueBytesMax());
+        return new DataCall(StepKeys.slotOf(keys.getFirst()), changed, call.valueBytesMax());
     }
 }

@@ -143,6 +143,33 @@ public final class KeyChanges {
         messages.unwritten.add(new Change(index, stampMicros, channel, message.encode()));
     }
 
+    /// What a change is reported as. Log entries contain the ordinals.
+    public enum Feed {
+        CHANGES,
+        EVENTS,
+        MESSAGES
+    }
+
+    private Recent of(Feed feed) {
+        return switch (feed) {
+            case CHANGES -> changes;
+            case EVENTS -> events;
+            case MESSAGES -> messages;
+        };
+    }
+
+    /// Removes and returns what was not written yet, for the commit of a transaction.
+    public List<Change> take(Feed feed) {
+        List<Change> taken = List.copyOf(of(feed).unwritten);
+        of(feed).truncate(0);
+        return taken;
+    }
+
+    /// The present entry contains something that a transaction has [taken][#take].
+    public void replay(Feed feed, Bytes key, Bytes content) {
+        of(feed).unwritten.add(new Change(index, stampMicros, key, content));
+    }
+
     /// The entries up to an index were written; later ones are applied again.
     public void written(long writtenIndex) {
         changes.written(writtenIndex);

@@ -44,13 +44,15 @@ public final class Keyspace {
     private final Work work = new Work();
     private final CollectionStamps stamps = new CollectionStamps();
     private final ExpiryIndex expiries;
+    private final KeyVersions watched;
+    private final @Nullable HeldKeys held;
     private WriteSet pending = new WriteSet();
     private Status status;
     private Semantics semantics = Semantics.LATEST;
     private long lastWrite;
     private long writtenBytes;
 
-    /// Whether a vShard is being loaded or removed.
+    /// Whether a data row is replaced as it is, by a move or a transaction.
     private boolean isMoving;
 
     /// Whether fields of removed hashes remain.
@@ -73,14 +75,26 @@ public final class Keyspace {
     ///
     /// @param changes receives every change of a key
     public Keyspace(Engine engine, Rows rows, KeyChanges changes) {
+        this(engine, rows, changes, null);
+    }
+
+    /// Opens the private copy of a transaction.
+    ///
+    /// @param held null for the keys of a group
+    public Keyspace(Engine engine, Rows rows, KeyChanges changes, @Nullable HeldKeys held) {
+        this.held = held;
         this.changes = changes;
         this.engine = engine;
         this.rows = rows;
         this.fields = new FieldChanges(engine);
         this.status = storedStatus();
         this.expiries = new ExpiryIndex(engine, rows);
-        expiries.load(remembered());
-        findRemains();
+        this.watched = new KeyVersions(rows, fields, this::setRow);
+        if (held == null) {
+            watched.load();
+            expiries.load(remembered());
+            findRemains();
+        }
     }
 
     private void findRemains() {
@@ -148,12 +162,51 @@ public final class Keyspace {
         return cell != null && isLive(key, cell, micros) ? cell : null;
     }
 
+    /// Whether [#live] finds a key. A transaction does not fetch its value for that.
+    public boolean exists(Bytes key, long micros) {
+        if (held == null) {
+            return live(key, micros) != null;
+        }
+        Cell cell = header(key);
+        work.row(0);
+        return cell != null && isLive(key, cell, micros);
+    }
+
+    /// Null unless this is the copy of a transaction, which may use the keys of all slots.
+    public @Nullable HeldKeys held() {
+        return held;
+    }
+
+    /// Keeps the version of a key from the present entry on.
+    public void watch(Bytes key) {
+        watched.register(key, entryMicros);
+    }
+
+    /// Whether the version of a key is kept long enough for a `WATCH` at this time.
+    public boolean isWatched(Bytes key, long micros) {
+        return watched.isRegistered(key, micros);
+    }
+
+    /// A number that each change of a watched key replaces; 0 if it is not known.
+    public long version(Bytes key) {
+        if (held == null) {
+            return watched.version(key);
+        }
+        return changed.containsKey(key) ? KeyVersions.NONE : held.version(key);
+    }
+
     private boolean isLive(Bytes key, Cell cell, long micros) {
-        return !cell.expires() || cell.liveAt(timeOf(key, micros));
+        if (!cell.expires()) {
+            return true;
+        }
+        return held == null
+                ? cell.liveAt(timeOf(key, micros))
+                : changed.containsKey(key) || !held.hasExpired(key);
     }
 
     /// The time by which a key expires: it stands still while its slot is locked (rule R26).
     public long timeOf(Bytes key, long micros) {
+
         return locks().slots().isEmpty()
                 ? micros
                 : Math.min(micros, locks().sinceMicros(KeySlot.of(key.toByteArray())));
@@ -171,7 +224,8 @@ public final class Keyspace {
     }
 
     public void put(Bytes key, Cell cell) {
-        Cell old = stored(key);
+        Cell old = header(key);
+        watched.changed(key, entryMicros);
         if (old == null) {
             status = new Status(status.index(), status.stampMicros(), status.keys() + 1);
         }
@@ -210,13 +264,39 @@ public final class Keyspace {
             }
             return;
         }
+        replace(Rows.keyOfData(row), value);
+    }
+
+    /// Stores or removes a row that a transaction has changed. Its events come separately.
+    ///
+    /// @param value null to remove it
+    public void store(Bytes suffix, @Nullable Bytes value) {
+        Bytes row = rows.withSuffix(suffix);
+        if (Rows.isDataRow(row)) {
+            Bytes key = Rows.keyOfData(row);
+            if (value == null) {
+                watched.changed(key, entryMicros); // the transaction may have created it, too
+            }
+            replace(key, value);
+        } else {
+            change(row, value);
+            hasRemains |= !Rows.isElementRow(row);
+        }
+    }
+
+    private void replace(Bytes key, @Nullable Bytes value) {
         isMoving = true;
         if (value == null) {
-            remove(Rows.keyOfData(row));
+            remove(key);
         } else {
-            put(Rows.keyOfData(row), Cell.decode(value));
+            put(key, Cell.decode(value));
         }
         isMoving = false;
+    }
+
+    /// The layout of the rows.
+    public Rows rows() {
+        return rows;
     }
 
     /// Removes some rows of a vShard that belongs to another group now.
@@ -310,10 +390,11 @@ public final class Keyspace {
     }
 
     public void remove(Bytes key) {
-        Cell old = stored(key);
+        Cell old = header(key);
         if (old == null) {
             return;
         }
+        watched.changed(key, entryMicros);
         expiries.remove(key, old, pending);
         if (old.isCollection() && !isMoving && !keepsElements) {
             leaveFields(key, old);
@@ -329,13 +410,13 @@ public final class Keyspace {
     }
 
     /// A stamp for a new collection: see [CollectionStamps].
-    public long newStamp(long micros) {
-        return newStamps(micros, 1);
+    public long newStamp(Bytes key, long micros) {
+        return newStamps(key, micros, 1);
     }
 
     /// The first of some consecutive stamps.
-    public long newStamps(long micros, int count) {
-        return stamps.next(micros, count);
+    public long newStamps(Bytes key, long micros, int count) {
+        return held == null ? stamps.next(micros, count) : held.newStamps(key, count);
     }
 
     /// Gives a key another name in the same slot. The elements of a collection stay as they are.
@@ -366,6 +447,10 @@ public final class Keyspace {
     /// Changes a row of a vShard that is no data row.
     private void change(Bytes row, @Nullable Bytes value) {
         work.write(row, value == null ? 0 : value.length());
+        setRow(row, value);
+    }
+
+    private void setRow(Bytes row, @Nullable Bytes value) {
         if (value == null) {
             pending.remove(row);
         } else {
@@ -388,6 +473,15 @@ public final class Keyspace {
                 rows.field(vshard, hash.stamp(), from),
                 rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
                 (row, value) -> visit(row, value, visitor));
+    }
+
+    /// Visits all fields of a hash without the limits of [Work].
+    public void visitAllFields(Bytes key, Cell hash, KeyVisitor visitor) {
+        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
+        fields.scan(
+                rows.field(vshard, hash.stamp(), Bytes.EMPTY),
+                rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
+                (row, value) -> visitor.key(Rows.nameOfField(row), value));
     }
 
     /// Like [#visitFields], from the last name before `before` to the first.
@@ -544,6 +638,12 @@ public final class Keyspace {
     /// An entry has replaced results, perhaps those that say which vShards are being received.
     public void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
         expiries.replaced(obsolete, next);
+        if (next != null && ShardRow.isOne(next)) {
+            ShardRow row = ShardRow.of(next);
+            if (row.state() == ShardRow.State.AWAY || row.state() == ShardRow.State.RECEIVING) {
+                watched.forget(row.vshard());
+            }
+        }
     }
 
     /// Sets the last entry whose effects are complete.
@@ -579,6 +679,7 @@ public final class Keyspace {
         status = storedStatus();
         expiries.load(remembered());
         stamps.undo();
+        watched.load();
         entryMicros = 0;
         findRemains();
     }
@@ -586,6 +687,15 @@ public final class Keyspace {
     private Status storedStatus() {
         Bytes stored = engine.get(rows.status());
         return stored == null ? Status.NEW : Status.decode(stored);
+    }
+
+    /// Like [#stored], but the value of a string may be missing.
+    private @Nullable Cell header(Bytes key) {
+        if (held == null || changed.containsKey(key)) {
+            return stored(key);
+        }
+        Bytes row = held.header(key);
+        return row == null ? null : Cell.decode(row);
     }
 
     private @Nullable Cell stored(Bytes key) {

@@ -1,13 +1,34 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.kv.command.Reply;
+
 /// A command exceeds a limit that a single Redis server does not have. Applications do not expect
 /// that, so the whole entry is rolled back ([Semantics#rollsBackAtLimits]).
 public final class LimitExceeded extends RefusedWrite {
     private static final long serialVersionUID = 1L;
 
+    private final boolean needsOtherSlots;
+
     /// @param text the reply, including its code
     public LimitExceeded(String text) {
+        this(text, /* needsOtherSlots= */ false);
+    }
+
+    private LimitExceeded(String text, boolean needsOtherSlots) {
         super(text);
+        this.needsOtherSlots = needsOtherSlots;
+    }
+
+    /// A script uses a key outside of the slot of its entry.
+    public static LimitExceeded ofSlot(String text) {
+        return new LimitExceeded(text, /* needsOtherSlots= */ true);
+    }
+
+    /// The reply to a write that was rolled back.
+    public Reply ofWrite(String prefix) {
+        return needsOtherSlots
+                ? new Reply.OtherSlots(prefix + getMessage())
+                : new Reply.Failure(prefix + getMessage());
     }
 
     /// The reply would be too large.

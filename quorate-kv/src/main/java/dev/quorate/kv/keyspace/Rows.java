@@ -17,6 +17,7 @@ import java.util.List;
 /// group:8  1  generation:8  0                              status:     version:1 index:8 stamp:8
 ///                                                                      keys:8
 /// group:8  1  generation:8  0  1                           sweep due:  stamp:8
+/// group:8  1  generation:8  0  2  vshard:2  hash:6         watched:    version:8 registered:8
 /// group:8  1  generation:8  1  vshard:2  key               data:       kind:1 expiry:8 value
 /// group:8  1  generation:8  2  expiry:8  vshard:2  key     expiry:     (empty)
 /// group:8  1  generation:8  3  name                        remembered: result
@@ -137,7 +138,7 @@ public final class Rows {
         return finish(begin(STATUS, 0));
     }
 
-    Bytes data(Bytes key) {
+    public Bytes data(Bytes key) {
         ByteBuffer row = begin(DATA, VSHARD_BYTES + key.length());
         putKey(row, key);
         return finish(row);
@@ -242,7 +243,7 @@ public final class Rows {
     /// Mark of removed elements.
     ///
     /// @param start with which their names begin; empty for all elements of the collection
-    Bytes remains(int vshard, long stamp, Bytes start) {
+    public Bytes remains(int vshard, long stamp, Bytes start) {
         ByteBuffer row = begin(REMAINS, VSHARD_BYTES + Long.BYTES + start.length());
         row.putShort((short) vshard).putLong(stamp);
         start.writeTo(row);
@@ -298,7 +299,7 @@ public final class Rows {
     }
 
     /// Key of a data row.
-    static Bytes keyOfData(Bytes dataRow) {
+    public static Bytes keyOfData(Bytes dataRow) {
         return end(dataRow, PREFIX_BYTES + VSHARD_BYTES);
     }
 
@@ -328,5 +329,33 @@ public final class Rows {
     /// vShard.
     Bytes sweepDue() {
         return withSuffix(Bytes.wrap(new byte[] {STATUS, 1}));
+    }
+
+    /// Row with the version of a watched key.
+    Bytes watched(long id) {
+        return finish(begin(STATUS, 1 + Long.BYTES).put((byte) 2).putLong(id));
+    }
+
+    /// Whether a row is that of a key.
+    public static boolean isDataRow(Bytes row) {
+        return row.at(GENERATION_BYTES) == DATA;
+    }
+
+    /// Whether a row is that of an element.
+    public static boolean isElementRow(Bytes row) {
+        return row.at(GENERATION_BYTES) == FIELD;
+    }
+
+    /// Start of the collection that an element, or a mark of removed ones, belongs to.
+    public static Bytes collectionOf(Bytes row) {
+        byte[] start = new byte[PREFIX_BYTES + VSHARD_BYTES + Long.BYTES];
+        row.asBuffer().get(start);
+        start[GENERATION_BYTES] = FIELD;
+        return Bytes.wrap(start);
+    }
+
+    /// Whether a suffix is that of an element.
+    public static boolean isElement(Bytes suffix) {
+        return !suffix.isEmpty() && suffix.at(0) == FIELD;
     }
 }

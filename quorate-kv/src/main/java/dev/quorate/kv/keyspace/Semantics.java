@@ -22,6 +22,11 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V4;
     }
 
+    /// Whether `SORT … BY nosort DESC` reverses a list or a sorted set.
+    public boolean reversesUnsorted() {
+        return version >= ClusterVersion.V4;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -2,6 +2,7 @@ package dev.quorate.kv.request;
 
 import dev.quorate.kv.request.RefusedException.Reason;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A user's passwords, and what the user may do, as described by the rules of `ACL SETUSER`.
@@ -311,5 +313,21 @@ public record AccessRules(
     public boolean mayUse(Bytes channel, boolean isPattern) {
         return root.mayUse(channel, isPattern)
                 || selectors.stream().anyMatch(one -> one.mayUse(channel, isPattern));
+    }
+
+    /// Refuses a request that reads keys by a pattern, unless the user may read all keys with it.
+    public void checkPatterns(CommandSpec spec, List<Bytes> request) throws RefusedException {
+        String option = spec.keySpec().patternOption(request);
+        if (option != null
+                && Stream.concat(Stream.of(root), selectors.stream())
+                        .noneMatch(one ->
+                                one.readsAllKeys()
+                                        && one.refusal(spec, request, ClusterVersion.LATEST)
+                                                == null)) {
+            throw RefusedException.because(
+                    "ERR "
+                            + option
+                            + " option of SORT denied due to insufficient ACL permissions.");
+        }
     }
 }

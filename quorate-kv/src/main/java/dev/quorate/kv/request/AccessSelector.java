@@ -200,4 +200,8 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         }
         return false;
     }
+
+    boolean readsAllKeys() {
+        return keys.contains("~*") || keys.contains("%R~*");
+    }
 }

@@ -36,7 +36,7 @@ public final class CommandBuilder<H> {
 
     private Blocking blocking = Blocking.NEVER;
     private ReplySize reply = ReplySize.NUMBERS;
-    private AcrossSlots acrossSlots = AcrossSlots.REFUSED;
+
     private @Nullable InTransaction inTransaction;
     private boolean isForSubscribers;
 
@@ -93,12 +93,6 @@ public final class CommandBuilder<H> {
     /// Its reply may be larger than [ReplySize#NUMBERS].
     public CommandBuilder<H> reply(ReplySize size) {
         reply = size;
-        return this;
-    }
-
-    /// Its keys may be in several slots.
-    public CommandBuilder<H> acrossSlots(AcrossSlots way) {
-        acrossSlots = way;
         return this;
     }
 
@@ -212,7 +206,6 @@ public final class CommandBuilder<H> {
                 new CommandSpec.Dispatch(
                         blocking,
                         reply,
-                        acrossSlots,
                         inTransaction == null ? usual : inTransaction,
                         isForSubscribers);
         var doc = new CommandSpec.Doc(redisVersion, complexity, summary, difference, tips);

@@ -61,7 +61,6 @@ public record CommandSpec(
     public record Dispatch(
             Blocking blocking,
             ReplySize reply,
-            AcrossSlots acrossSlots,
             InTransaction inTransaction,
             boolean isForSubscribers) {}
 

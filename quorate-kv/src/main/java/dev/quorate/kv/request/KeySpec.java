@@ -4,6 +4,7 @@ import dev.quorate.kv.command.Decimal;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Where the keys are among the arguments of a command.
 public sealed interface KeySpec {
@@ -18,6 +19,11 @@ public sealed interface KeySpec {
 
     /// The keys at fixed positions, as `COMMAND` reports them.
     Range fixed();
+
+    /// The first option of a request that reads further keys by a pattern; null for none.
+    default @Nullable String patternOption(List<Bytes> request) {
+        return null;
+    }
 
     /// Keys at fixed positions.
     ///
@@ -76,11 +82,31 @@ public sealed interface KeySpec {
     }
 
     /// The first argument, and the key after the last option `STORE` of `SORT`.
-    record SourceAndStore() implements KeySpec {
+    record SourceAndStore(boolean mayStore) implements KeySpec {
+        @Override
+        public @Nullable String patternOption(List<Bytes> request) {
+            for (int i = 2; i + 1 < request.size(); i++) {
+                switch (CommandSpec.lower(request.get(i))) {
+                    case "limit" -> i += 2;
+                    case "store" -> i++;
+                    case "get" -> {
+                        return "GET";
+                    }
+                    case "by" -> {
+                        if (request.get(++i).toUtf8().contains("*")) {
+                            return "BY";
+                        }
+                    }
+                    default -> {}
+                }
+            }
+            return null;
+        }
+
         @Override
         public List<Bytes> of(List<Bytes> request) {
             List<Bytes> keys = List.of(request.get(1));
-            for (int i = 2; i + 1 < request.size(); i++) {
+            for (int i = 2; mayStore && i + 1 < request.size(); i++) {
                 switch (CommandSpec.lower(request.get(i))) {
                     case "limit" -> i += 2;
                     case "by", "get" -> i++;

@@ -128,6 +128,19 @@ public record StreamReading(
                 name, group, consumer, count, blockMillis, isNotPending, keys, newIds);
     }
 
+    /// The same command for the streams at some positions.
+    public StreamReading only(List<Integer> positions) {
+        return new StreamReading(
+                name,
+                group,
+                consumer,
+                count,
+                blockMillis,
+                isNotPending,
+                positions.stream().map(keys::get).toList(),
+                positions.stream().map(ids::get).toList());
+    }
+
     /// The request without `BLOCK`.
     public List<Bytes> withoutWaiting() {
         List<Bytes> words = new ArrayList<>(List.of(Bytes.utf8(CommandSpec.lower(name))));

@@ -52,7 +52,6 @@ public final class StringCommands {
                     GENERIC.write("del", -2)
                             .keys(1, -1)
                             .onlyWrites()
-                            .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("1.0.0", "O(N)", "Deletes keys and returns how many there were.")
@@ -69,7 +68,6 @@ public final class StringCommands {
                             .runs(in -> new Change(SetArguments.parseDelEx(in.words()))),
                     GENERIC.read("exists", -2, FAST)
                             .keys(1, -1)
-                            .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("1.0.0", "O(N)", "Counts how many of the keys exist.")
@@ -142,7 +140,6 @@ public final class StringCommands {
                             .runs(in -> increment(in, in.integer(2))),
                     STRING.read("mget", -2, FAST)
                             .keys(1, -1)
-                            .acrossSlots(AcrossSlots.JOIN_VALUES)
                             .tips(CommandTip.MULTI_SHARD)
                             .since(V1)
                             .doc("1.0.0", "O(N)", "Returns the values of several keys.")
@@ -150,7 +147,6 @@ public final class StringCommands {
                     STRING.write("mset", -3, DENYOOM)
                             .keys(new KeySpec.Range(1, -1, 2))
                             .onlyWrites()
-                            .acrossSlots(AcrossSlots.JOIN_OK)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.ALL_SUCCEEDED)
                             .since(V1)
                             .doc("1.0.1", "O(N)", "Sets the values of several keys together.")
@@ -252,7 +248,6 @@ public final class StringCommands {
                             .runs(StringCommands::range),
                     GENERIC.read("touch", -2, FAST)
                             .keys(1, -1)
-                            .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("3.2.1", "O(N)", "Counts how many of the keys exist.")
@@ -271,7 +266,6 @@ public final class StringCommands {
                     GENERIC.write("unlink", -2, FAST)
                             .keys(1, -1)
                             .onlyWrites()
-                            .acrossSlots(AcrossSlots.JOIN_SUM)
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("4.0.0", "O(N)", "Deletes keys and returns how many there were.")

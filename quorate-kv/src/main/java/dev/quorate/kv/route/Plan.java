@@ -6,7 +6,10 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.types.Limits;
+import dev.quorate.types.SlotSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,10 +30,27 @@ public sealed interface Plan {
     record Exclusive(Supplier<CompletableFuture<Reply>> action, long answerBytes, boolean isRead)
             implements Plan {}
 
-    /// A command for one vShard.
-    sealed interface OnShard extends Plan permits Write, Read {
-        /// A slot of the vShard.
+    /// A command that is sent as a whole.
+    sealed interface OnShard extends Plan permits Write, Read, Across {
+        /// The slot of its first key.
         int slot();
+
+        /// The write or query.
+        default KvWrite.Step step() {
+            return switch (this) {
+                case Write(_, KvWrite write) -> new KvWrite.Step.Change(write);
+                case Read(_, KvQuery query) -> new KvWrite.Step.Ask(query);
+                case Across(SlotRequest request) -> request.step();
+            };
+        }
+    }
+
+    /// A transaction over any slots.
+    record Across(SlotRequest request) implements OnShard {
+        @Override
+        public int slot() {
+            return request.slot();
+        }
     }
 
     /// A write to the log of the slot's group.
@@ -39,7 +59,8 @@ public sealed interface Plan {
     /// A query of the slot's group.
     record Read(int slot, KvQuery query) implements OnShard {}
 
-    /// A request that is divided among several vShards; not atomic.
+    /// A request whose reply is made from those of its parts. Several parts are not atomic, and
+    /// occur only before cluster version 4.
     ///
     /// @param parts at most one per vShard; either all write or all read
     /// @param join makes the answer from those of the parts, none of which is an error
@@ -57,6 +78,20 @@ public sealed interface Plan {
         };
     }
 
+    /// Like [#of], but a transaction if one entry or query cannot execute the step.
+    static OnShard overAnySlots(int slot, KvWrite.Step step) {
+        SlotRequest request = SlotRequest.of(slot, step);
+        SlotSet slots = request.slots();
+        boolean isLocal =
+                switch (step) {
+                    case KvWrite.Step.Change(KvWrite.Delete _),
+                            KvWrite.Step.Change(KvWrite.SetMany _) ->
+                            slots.vshards().size() == 1;
+                    default -> slots.size() == 1 && !StepKeys.hasPatterns(step);
+                };
+        return isLocal ? of(slot, step) : new Across(request);
+    }
+
     /// Upper bound of the answer's size, in bytes.
     ///
     /// @param valueBytesMax size of the largest allowed value
@@ -65,6 +100,7 @@ public sealed interface Plan {
         return switch (this) {
             case Answer(Reply reply) -> Reply.sizeBytes(reply);
             case FinalAnswer(Reply reply) -> Reply.sizeBytes(reply);
+            case Across across -> of(across.slot(), across.step()).answerBytesMax(valueBytesMax);
             case Exclusive(_, long answerBytes, _) -> answerBytes;
             case Write(_, KvWrite.Set set) ->
                     set.answer() == KvWrite.Answer.OLD ? valueBytesMax : number;

@@ -4,10 +4,13 @@ import dev.quorate.kv.command.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Orders and retries the commands of one connection per vShard, so that pipelined commands take
 /// effect in their order.
@@ -17,13 +20,23 @@ import java.util.Objects;
 /// write for earlier reads; consecutive reads run side by side. After a refusal nothing starts
 /// until [#retry].
 ///
+/// A transaction waits in the lanes of all its vShards. Commands whose keys are not known share one
+/// lane, which is in use only while no other is.
+///
 /// Not thread-safe.
 public final class ShardOrder<C extends ShardOrder.Command> {
+    /// The vShards of a command that may use any key.
+    public static final List<Integer> ANY = List.of(-1);
+
     private static final int BATCH_MAX = 256;
+
+    /// Most transactions in one request, which holds the locks of all.
+    private static final int MERGED_MAX = 64;
 
     /// One command of the connection.
     public interface Command {
-        int vshard();
+        /// Its vShards, each once and at least one; or [#ANY].
+        List<Integer> vshards();
 
         boolean isWrite();
 
@@ -48,10 +61,24 @@ public final class ShardOrder<C extends ShardOrder.Command> {
     private final ArrayDeque<Lane> ready = new ArrayDeque<>();
     private final List<Lane> refusing = new ArrayList<>();
 
+    /// Commands that wait until the lanes are empty, because of [#ANY].
+    private final ArrayDeque<C> deferred = new ArrayDeque<>(0);
+
+    private boolean isAnyInUse;
+
+    /// For a write to several vShards the next one, until the first is sent. So refused
+    /// transactions are retried singly, and fail only because of their own groups.
+    private final Map<C, C> following = new HashMap<>();
+
+    private @Nullable C lastSpanning;
+
     private final class Lane {
         private final int vshard;
         private final ArrayDeque<C> waiting = new ArrayDeque<>(2);
+
+        /// Commands in flight.
         private int running;
+
         private boolean isWriting;
         private boolean isHeld;
         private boolean wasRefused;
@@ -70,6 +97,18 @@ public final class ShardOrder<C extends ShardOrder.Command> {
                     && !waiting.isEmpty()
                     && (running == 0 || !(isWriting || waiting.getFirst().isWrite()));
         }
+
+        /// The number of commands at its head that are in no other lane.
+        int ownCommands() {
+            int count = 0;
+            for (C command : waiting) {
+                if (count == batchMax || command.vshards().size() > 1 || !command.isWrite()) {
+                    break;
+                }
+                count++;
+            }
+            return Math.max(1, count);
+        }
     }
 
     public ShardOrder(Sender<C> sender) {
@@ -78,28 +117,100 @@ public final class ShardOrder<C extends ShardOrder.Command> {
 
     /// Queues a command for [#start].
     public void enter(C command) {
-        Lane lane = lanes.computeIfAbsent(command.vshard(), Lane::new);
-        if (lane.waiting.isEmpty()) {
-            ready.add(lane);
+        if (deferred.isEmpty() && mayQueue(command)) {
+            queue(command);
+        } else {
+            deferred.add(command);
         }
-        lane.waiting.add(command);
+    }
+
+    private boolean mayQueue(C command) {
+        return lanes.isEmpty() || isAnyInUse == usesAny(command);
+    }
+
+    private static boolean usesAny(Command command) {
+        return command.vshards().getFirst() < 0;
+    }
+
+    private void queue(C command) {
+        isAnyInUse = usesAny(command);
+        for (Integer vshard : command.vshards()) {
+            Lane lane = lanes.computeIfAbsent(vshard, Lane::new);
+            if (lane.waiting.isEmpty()) {
+                ready.add(lane);
+            }
+            lane.waiting.add(command);
+        }
+        if (command.isWrite() && command.vshards().size() > 1) {
+            if (lastSpanning != null) {
+                following.put(lastSpanning, command);
+            }
+            lastSpanning = command;
+        }
     }
 
     /// Sends all commands that need not wait.
     public void start() {
         for (Lane lane = ready.poll(); lane != null; lane = ready.poll()) {
-            while (lane.mayStart()) {
-                lane.isWriting = lane.waiting.getFirst().isWrite();
-                lane.running++;
-                for (int sent = sender.send(lane.waiting.iterator(), lane.batchMax);
-                        sent > 0;
-                        sent--) {
-                    lane.waiting.removeFirst();
+            while (lane.mayStart() && isNext(lane.waiting.getFirst())) {
+                C first = lane.waiting.getFirst();
+                if (first.vshards().size() > 1) {
+                    sendSpanning(first);
+                } else {
+                    for (int sent = sender.send(lane.waiting.iterator(), lane.ownCommands());
+                            sent > 0;
+                            sent--) {
+                        began(lane, lane.waiting.removeFirst());
+                    }
                 }
             }
             if (lane.running == 0 && lane.waiting.isEmpty()) {
                 lanes.remove(lane.vshard, lane);
             }
+            while (!deferred.isEmpty() && mayQueue(deferred.getFirst())) {
+                queue(deferred.removeFirst());
+            }
+        }
+    }
+
+    private boolean isNext(C command) {
+        for (Integer vshard : command.vshards()) {
+            Lane lane = lanes.get(vshard);
+            if (lane == null || !lane.mayStart() || !command.equals(lane.waiting.getFirst())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void sendSpanning(C first) {
+        List<C> offered = new ArrayList<>();
+        for (C next = first;
+                next != null && offered.size() < MERGED_MAX && isNext(next);
+                next = following.get(next)) {
+            offered.add(next);
+            next.vshards().forEach(vshard -> lane(vshard).waiting.removeFirst());
+        }
+        int sent = sender.send(offered.iterator(), offered.size());
+        putBack(offered, sent);
+        for (C command : offered.subList(0, sent)) {
+            unlink(command);
+            for (Integer vshard : command.vshards()) {
+                began(lane(vshard), command);
+                ready.add(lane(vshard));
+            }
+        }
+    }
+
+    private void began(Lane lane, C command) {
+        lane.isWriting = command.isWrite();
+        lane.running++;
+    }
+
+    private void unlink(C command) {
+        following.remove(command);
+        if (command.equals(lastSpanning)) {
+            lastSpanning = null;
         }
     }
 
@@ -108,7 +219,9 @@ public final class ShardOrder<C extends ShardOrder.Command> {
         Lane lane = ended(request, replied);
         lane.wasRefused = false;
         lane.batchMax =
-                replied < request.size() ? replied : Math.min(BATCH_MAX, lane.batchMax + replied);
+                replied < request.size()
+                        ? Math.max(1, replied)
+                        : Math.min(BATCH_MAX, lane.batchMax + replied);
     }
 
     /// A request was refused for a temporary reason, and had no effect.
@@ -118,9 +231,20 @@ public final class ShardOrder<C extends ShardOrder.Command> {
             lane.wasRefused = true;
             lane.refusedSinceNanos = nowNanos;
         }
-        while (!lane.waiting.isEmpty()
+        Set<Integer> suspects = new HashSet<>();
+        request.forEach(command -> suspects.addAll(command.vshards()));
+        // in the lane for any keys, the next command may need other groups
+        int most = usesAny(request.getFirst()) ? request.size() : Integer.MAX_VALUE;
+        while (most-- > 0
+                && !lane.waiting.isEmpty()
+                && lane.waiting.getFirst().vshards().containsAll(suspects)
                 && lane.waiting.getFirst().givesUp(refusal, nowNanos - lane.refusedSinceNanos)) {
-            lane.waiting.removeFirst();
+            C failed = lane.waiting.getFirst();
+            unlink(failed);
+            for (Integer vshard : failed.vshards()) {
+                lane(vshard).waiting.remove(failed);
+                ready.add(lane(vshard));
+            }
         }
         if (!lane.isHeld && !lane.waiting.isEmpty()) {
             lane.isHeld = true;
@@ -128,14 +252,31 @@ public final class ShardOrder<C extends ShardOrder.Command> {
         }
     }
 
+    /// @return the first lane of the request, which keeps its refusals
     private Lane ended(List<C> request, int replied) {
-        Lane lane = Objects.requireNonNull(lanes.get(request.getFirst().vshard()));
-        lane.running--;
-        for (int i = request.size() - 1; i >= replied; i--) {
-            lane.waiting.addFirst(request.get(i));
+        for (C command : request) {
+            for (Integer vshard : command.vshards()) {
+                Lane lane = lane(vshard);
+                lane.running--;
+                if (ready.peekLast() != lane) {
+                    ready.add(lane);
+                }
+            }
         }
-        ready.add(lane);
-        return lane;
+        putBack(request, replied);
+        return lane(request.getFirst().vshards().getFirst());
+    }
+
+    private void putBack(List<C> commands, int from) {
+        for (int i = commands.size() - 1; i >= from; i--) {
+            for (Integer vshard : commands.get(i).vshards()) {
+                lane(vshard).waiting.addFirst(commands.get(i));
+            }
+        }
+    }
+
+    private Lane lane(Integer vshard) {
+        return Objects.requireNonNull(lanes.get(vshard));
     }
 
     /// Whether refused commands wait for [#retry].

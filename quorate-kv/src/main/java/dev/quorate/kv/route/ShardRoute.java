@@ -11,13 +11,21 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.kv.transaction.KeyTransactions;
+import dev.quorate.kv.transaction.ScriptReach;
+import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Shards;
+import dev.quorate.node.UnknownException;
 import dev.quorate.node.WriteTimes;
+import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
@@ -25,8 +33,10 @@ import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Sends writes and queries to the group that owns their slot, or redirects the client to another
@@ -49,6 +59,8 @@ public final class ShardRoute {
     private final Duration deadline;
     private final ReadLevel reads;
     private final ReadLevel readOnly;
+    private final ScriptReach scripts = new ScriptReach();
+    private final @Nullable KeyTransactions transactions;
 
     /// Whether clients follow redirections. Otherwise this node forwards their commands.
     private final boolean redirects;
@@ -70,6 +82,60 @@ public final class ShardRoute {
         this.readOnly = readOnly;
         this.isReplica = role == ListenerRole.REPLICA;
         this.redirects = role != ListenerRole.PLAIN;
+        TransactionRunner runner = TransactionRunner.of(cluster.shards());
+        this.transactions =
+                runner == null
+                        ? null
+                        : new KeyTransactions(runner, cluster.scheduler(), deadline, scripts);
+    }
+
+    /// Whether the keys of a request may be in several slots.
+    public boolean spansSlots() {
+        return !redirects && cluster.version() >= ClusterVersion.V4;
+    }
+
+    /// What is known about the scripts that were sent this way.
+    public ScriptReach scripts() {
+        return scripts;
+    }
+
+    /// Executes a command on the leaders. The future never fails.
+    public CompletableFuture<Reply> execute(Plan.OnShard plan) {
+        return switch (plan) {
+            case Plan.Write(int slot, KvWrite write) -> write(slot, write);
+            case Plan.Read(int slot, KvQuery query) -> read(slot, query, /* allowReplica= */ false);
+            case Plan.Across(SlotRequest request) -> transact(List.of(request), List::getFirst);
+        };
+    }
+
+    /// Executes requests as one transaction. The future never fails.
+    ///
+    /// @param join makes the result from the replies of [KeyTransactions#run]
+    public CompletableFuture<Reply> transact(
+            List<SlotRequest> requests, Function<List<Reply>, Reply> join) {
+        if (transactions == null) {
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure(
+                            "CROSSSLOT keys in several slots need a server that runs in a node"));
+        }
+        CompletableFuture<List<Reply>> run = transactions.run(requests);
+        return GivingUp.on(
+                run,
+                run.handle((replies, failure) ->
+                        failure == null ? join.apply(replies) : failed(requests, failure)));
+    }
+
+    private Reply failed(List<SlotRequest> requests, Throwable failure) {
+        Throwable cause = KeyTransactions.causeOf(failure);
+        if (cause instanceof RejectedException rejected) {
+            return refusal(requests.getFirst().slot(), rejected.outcome());
+        }
+        if (!(cause instanceof UnknownException || cause instanceof CancellationException)) {
+            return new Reply.Failure("ERR the transaction has failed, and has no effect: " + cause);
+        }
+        boolean isRead = requests.stream().map(SlotRequest::step).allMatch(StepKeys::isReadOnly);
+        String detail = cause.getMessage();
+        return isRead ? readFailed(detail) : unknown(detail);
     }
 
     public Scheduler scheduler() {
@@ -184,7 +250,12 @@ public final class ShardRoute {
                 Reply moved = redirects ? moved(slot, cluster.view(), rejected.leader()) : null;
                 yield moved == null ? DOWN : moved;
             }
-            case NO_LEADER, NO_SUCH_GROUP, TIMEOUT, STOPPING -> DOWN;
+            case NO_LEADER, NO_SUCH_GROUP, STOPPING -> DOWN;
+            // a request that has waited for a lock names the holder
+            case TIMEOUT ->
+                    rejected.retry() == Outcome.Retry.LATER
+                            ? tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence())
+                            : DOWN;
             case OVERLOADED -> tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
             case CHANGE_UNDER_WAY -> tryAgain(Reply.Unserved.Cause.PAUSED, rejected.sentence());
             case INVALID, REFUSED, EXPIRED, UNSUPPORTED, QUERY_FAILED ->

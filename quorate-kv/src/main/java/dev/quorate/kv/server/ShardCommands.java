@@ -8,9 +8,14 @@ import dev.quorate.kv.route.PartialAnswers;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardOrder;
 import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.kv.transaction.ScriptReach;
+import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +36,12 @@ final class ShardCommands {
     /// A paused vShard may accept writes for short times only.
     private static final long PAUSED_NANOS_MAX = 25_000_000;
 
+    /// Slots after which no further transaction joins a request.
+    private static final int MERGED_SLOTS = 128;
+
+    /// What a script counts for: it may lock further slots, one after the other.
+    private static final int SCRIPT_SLOTS = 8;
+
     private final CommandDispatcher dispatcher;
     private final ShardRoute route;
     private final Executor loop;
@@ -45,9 +56,15 @@ final class ShardCommands {
         this.loop = loop;
     }
 
-    /// Command for one vShard: a whole request, or a part of one.
+    /// A whole request, or a part of one.
     private final class Part implements ShardOrder.Command {
-        private final Plan.OnShard plan;
+        private final List<Integer> vshards;
+        private final boolean isWrite;
+
+        /// Whether it has a script that may run again as a transaction.
+        private final boolean hasScript;
+
+        private Plan.OnShard plan;
         private final PendingAnswer request;
         private final boolean allowReplica;
         private final @Nullable PartialAnswers answers;
@@ -65,18 +82,66 @@ final class ShardCommands {
             this.allowReplica = allowReplica;
             this.answers = answers;
             this.number = number;
+            isWrite =
+                    plan instanceof Plan.Across
+                            ? !StepKeys.isReadOnly(plan.step())
+                            : plan instanceof Plan.Write;
+            ScriptReach.Use use =
+                    route.spansSlots()
+                            ? route.scripts().of(plan.step())
+                            : ScriptReach.Use.NO_SCRIPT;
+            hasScript = use != ScriptReach.Use.NO_SCRIPT;
+            vshards =
+                    switch (use) {
+                        case NO_SCRIPT, DECLARED -> vshardsOf(plan);
+                        case UNCERTAIN, UNDECLARED -> ShardOrder.ANY;
+                    };
             LiveCounters counters = dispatcher.liveCounters();
-            (plan instanceof Plan.Read ? counters.reads : counters.writes).increment();
+            (isWrite ? counters.writes : counters.reads).increment();
         }
 
         @Override
-        public int vshard() {
-            return plan.slot() / KeySlot.PER_VSHARD;
+        public List<Integer> vshards() {
+            return vshards;
         }
 
         @Override
         public boolean isWrite() {
-            return plan instanceof Plan.Write;
+            return isWrite;
+        }
+
+        /// The transaction as which it is sent now; null for an entry or a query.
+        private @Nullable SlotRequest transaction() {
+            if (isScriptInOneSlot()
+                    && route.scripts().of(plan.step()) == ScriptReach.Use.UNDECLARED) {
+                widen();
+            }
+            return plan instanceof Plan.Across(SlotRequest across) ? across : null;
+        }
+
+        private boolean isScriptInOneSlot() {
+            return hasScript && !(plan instanceof Plan.Across);
+        }
+
+        private void widen() {
+            plan = new Plan.Across(SlotRequest.of(plan.slot(), plan.step()));
+        }
+
+        /// Takes a reply, unless the command must run again as a transaction. Errors of queries
+        /// have no type, because nodes of earlier versions read them; any query may be repeated.
+        private boolean accepts(Reply reply) {
+            if (isScriptInOneSlot()) {
+                if (reply instanceof Reply.OtherSlots
+                        || (plan instanceof Plan.Read && reply instanceof Reply.Failure)) {
+                    widen();
+                    return false;
+                }
+                if (!(reply instanceof Reply.Unserved)) {
+                    route.scripts().ran(plan.step(), /* usedOtherSlots= */ false);
+                }
+            }
+            settle(reply);
+            return true;
         }
 
         @Override
@@ -90,7 +155,9 @@ final class ShardCommands {
         }
 
         private boolean joins(WriteBatch batch) {
-            return plan instanceof Plan.Write write && batch.add(write, request);
+            return transaction() == null
+                    && plan instanceof Plan.Write write
+                    && batch.add(write, request);
         }
 
         /// Only the parts of a read wait for memory: those of a divided write have small replies.
@@ -101,6 +168,7 @@ final class ShardCommands {
         private CompletableFuture<Reply> execute() {
             return switch (plan) {
                 case Plan.Write(int slot, var write) -> route.write(slot, write, request);
+                case Plan.Across across -> route.execute(across);
                 case Plan.Read(int slot, var query) -> route.read(slot, query, allowReplica);
             };
         }
@@ -116,7 +184,16 @@ final class ShardCommands {
         }
     }
 
-    /// Queues a request for one vShard.
+    private static List<Integer> vshardsOf(Plan.OnShard plan) {
+        if (!(plan instanceof Plan.Across(SlotRequest request))) {
+            return List.of(plan.slot() / KeySlot.PER_VSHARD);
+        }
+        return StepKeys.hasPatterns(request.step())
+                ? ShardOrder.ANY
+                : request.slots().vshards().stream().map(VShardId::value).toList();
+    }
+
+    /// Queues a request.
     void add(Plan.OnShard plan, PendingAnswer request, boolean allowReplica) {
         order.enter(new Part(plan, request, allowReplica, null, 0));
     }
@@ -148,11 +225,40 @@ final class ShardCommands {
 
     private int send(Iterator<Part> waiting, int most) {
         Part first = waiting.next();
+        if (first.transaction() != null && first.isWrite()) {
+            return sendTransactions(first, waiting, most);
+        }
         int batched = first.isWrite() && waiting.hasNext() ? sendBatch(first, waiting, most) : 0;
         if (batched == 0) {
             await(List.of(first), first.start(), List::of);
         }
         return Math.max(1, batched);
+    }
+
+    /// Sends consecutive transactions as one, and returns their number.
+    private int sendTransactions(Part first, Iterator<Part> waiting, int most) {
+        List<Part> parts = new ArrayList<>();
+        List<SlotRequest> requests = new ArrayList<>();
+        int slots = 0;
+        for (Part next = first;
+                next != null && parts.size() < most && slots < MERGED_SLOTS;
+                next = waiting.hasNext() ? waiting.next() : null) {
+            SlotRequest request = next.transaction();
+            if (request == null) {
+                break;
+            }
+            parts.add(next);
+            requests.add(request);
+            slots += request.slots().size() + (next.hasScript ? SCRIPT_SLOTS : 0);
+        }
+        await(
+                parts,
+                route.transact(requests, Reply.Sequence::new),
+                whole ->
+                        whole instanceof Reply.Sequence(List<Reply> replies)
+                                ? replies
+                                : Collections.nCopies(parts.size(), whole));
+        return parts.size();
     }
 
     /// @return the number of writes that were sent; 0 if none can join the first
@@ -188,10 +294,11 @@ final class ShardCommands {
             order.refused(parts, refusal, route.scheduler().nanos());
         } else {
             List<Reply> replies = split.apply(reply);
-            for (int i = 0; i < replies.size(); i++) {
-                parts.get(i).settle(replies.get(i));
+            int replied = 0;
+            while (replied < replies.size() && parts.get(replied).accepts(replies.get(replied))) {
+                replied++;
             }
-            order.done(parts, replies.size());
+            order.done(parts, replied);
         }
         Part first = parts.getFirst();
         if (first.answers != null && !first.isWrite()) {

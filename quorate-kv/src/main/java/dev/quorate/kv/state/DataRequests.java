@@ -29,9 +29,16 @@ public final class DataRequests {
     public static final List<CommandSpec> COMMANDS = CommandCatalog.STORE.all();
 
     private final int valueBytesMax;
+    private final boolean spansSlots;
 
     /// @param valueBytesMax longest value, in bytes
     public DataRequests(int valueBytesMax) {
+        this(valueBytesMax, /* spansSlots= */ false);
+    }
+
+    /// @param spansSlots whether the keys of a request may be in several slots
+    public DataRequests(int valueBytesMax, boolean spansSlots) {
+        this.spansSlots = spansSlots;
         this.valueBytesMax = valueBytesMax;
     }
 
@@ -80,7 +87,7 @@ public final class DataRequests {
         // a log entry never waits
         List<Bytes> words = new ArrayList<>(reading == null ? request : reading.withoutWaiting());
         words.set(0, Bytes.utf8(spec.name()));
-        return new DataCall(slotOf(keys), words, valueBytesMax);
+        return new DataCall(firstSlot(keys), words, valueBytesMax);
     }
 
     /// Refuses arguments that are too long for a value.
@@ -88,6 +95,15 @@ public final class DataRequests {
         if (request.stream().anyMatch(argument -> argument.length() > valueBytesMax)) {
             throw RefusedException.limit("ERR value exceeds " + valueBytesMax + " bytes");
         }
+    }
+
+    /// The slot of the first key, and of all unless they may span slots; -1 for none.
+    public int firstSlot(List<Bytes> keys) throws RefusedException {
+        if (!spansSlots || keys.size() < 2) {
+            return slotOf(keys);
+        }
+        checkLengths(keys);
+        return StepKeys.slotOf(keys.getFirst());
     }
 
     /// The slot of all keys.

@@ -28,6 +28,9 @@ import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.transfer.ChangeRecording;
 import dev.quorate.kv.transfer.KeyCopy;
 import dev.quorate.kv.transfer.KeyExport;
+import dev.quorate.kv.transfer.RowQuery;
+import dev.quorate.kv.transfer.RowReplies;
+import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.kv.transfer.ShardRows;
 import dev.quorate.kv.transfer.SnapshotRows;
 import dev.quorate.kv.transfer.StateFile;
@@ -36,6 +39,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -221,7 +225,12 @@ public final class KvStateMachine implements TransactionalStateMachine {
     private void transact(TransactionStep step, Command entry) {
         for (Bytes write : step.writes()) {
             keys.work().begin(Work.STEPS_MAX);
-            execute(new Command(entry.index(), entry.stampMicros(), write));
+            BytesReader rows = WriteCodec.rows(write);
+            if (rows == null) {
+                execute(new Command(entry.index(), entry.stampMicros(), write));
+            } else {
+                RowWrites.apply(rows, keys, changes);
+            }
         }
         keys.transacted(step);
     }
@@ -274,6 +283,12 @@ public final class KvStateMachine implements TransactionalStateMachine {
                         keys,
                         context.nowMicros());
             }
+            RowQuery rows = RowQuery.of(query);
+            if (rows != null) {
+                Bytes found = RowReplies.answer(rows, engine, keys, logMicros);
+                engine.requireKept(keys.lastWrite());
+                return found;
+            }
             KvQuery decoded = QueryCodec.decode(query);
             Bytes report = changes.report(decoded, keys.status().index());
             if (report != null) {
@@ -304,7 +319,10 @@ public final class KvStateMachine implements TransactionalStateMachine {
     @Override
     public List<VShardId> vshardsOfQuery(Bytes query) {
         try {
-            return ShardRows.of(QueryCodec.decode(query));
+            BytesReader rows = QueryCodec.rows(query);
+            return rows == null
+                    ? ShardRows.of(QueryCodec.decode(query))
+                    : List.of(KeySlot.vshardOfSlot(RowWrites.slotOf(rows)));
         } catch (MalformedBytes _) {
             return List.of();
         }
@@ -313,7 +331,10 @@ public final class KvStateMachine implements TransactionalStateMachine {
     @Override
     public SlotSet slotsOf(Bytes command) {
         try {
-            return StepKeys.slotsOf(WriteCodec.decode(command));
+            BytesReader rows = WriteCodec.rows(command);
+            return rows == null
+                    ? StepKeys.slotsOf(WriteCodec.decode(command))
+                    : SlotSet.of(RowWrites.slotOf(rows));
         } catch (MalformedBytes _) {
             return SlotSet.NONE;
         }
@@ -322,6 +343,10 @@ public final class KvStateMachine implements TransactionalStateMachine {
     @Override
     public SlotSet slotsOfQuery(Bytes query) {
         try {
+            BytesReader rows = QueryCodec.rows(query);
+            if (rows != null) {
+                return SlotSet.of(RowWrites.slotOf(rows));
+            }
             return ExportRequest.isOne(query)
                     ? SlotSet.NONE
                     : StepKeys.slotsOf(QueryCodec.decode(query));

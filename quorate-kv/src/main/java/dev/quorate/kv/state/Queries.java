@@ -63,9 +63,7 @@ final class Queries {
             case GetMany(List<Bytes> wanted) -> getMany(wanted, logMicros);
             case Exists(List<Bytes> wanted) ->
                     new Reply.Int(
-                            wanted.stream()
-                                    .filter(key -> keys.live(key, logMicros) != null)
-                                    .count());
+                            wanted.stream().filter(key -> keys.exists(key, logMicros)).count());
             case KvQuery.Fields fields -> hashes.fields(fields, logMicros);
             case KvQuery.Hash(Bytes key, KvQuery.HashForm form) -> hashes.all(key, form, logMicros);
             case KvQuery.Fingerprint(List<Bytes> watched) -> {
@@ -77,6 +75,12 @@ final class Queries {
             case KvQuery.Call(DataCall call) -> calls.answer(call, logMicros, nowMicros);
             case KvQuery.RunScript(ScriptCall call) ->
                     Scripts.run(keys, call, step -> answer(step, logMicros), false, logMicros);
+            case KvQuery.Versions(List<Bytes> watched) ->
+                    watched.stream()
+                                    .allMatch(key ->
+                                            keys.isWatched(key, Math.max(logMicros, nowMicros)))
+                            ? new Transactions(keys).versions(watched, logMicros)
+                            : Reply.NIL;
             case KvQuery.HashPage page -> hashPages.page(page, Cell.HASH, logMicros);
             case Length(Bytes key) -> {
                 Cell cell = keys.live(key, logMicros);

@@ -2,6 +2,7 @@ package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Semantics;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Scripts {
 
     private final Semantics semantics;
+    private final @Nullable HeldKeys held;
     private final ScriptCall call;
     private final DataRequests requests;
     private final Transactions.Steps steps;
@@ -30,15 +32,16 @@ final class Scripts {
     private final long micros;
 
     private Scripts(
-            Semantics semantics,
+            Keyspace keys,
             ScriptCall call,
             Transactions.Steps steps,
             @Nullable AccessRules user,
             boolean mayWrite,
             long micros) {
-        this.semantics = semantics;
+        this.semantics = keys.semantics();
+        this.held = keys.held();
         this.call = call;
-        this.requests = new DataRequests(call.valueBytesMax());
+        this.requests = new DataRequests(call.valueBytesMax(), held != null);
         this.steps = steps;
         this.user = user;
         this.mayWrite = mayWrite;
@@ -66,7 +69,7 @@ final class Scripts {
             return new Reply.Failure(String.valueOf(refused.getMessage()));
         }
         Work work = keys.work();
-        Scripts script = new Scripts(keys.semantics(), call, steps, user, mayWrite, micros);
+        Scripts script = new Scripts(keys, call, steps, user, mayWrite, micros);
         work.add(Work.SCRIPT);
         long most = work.left();
         LuaInterpreter.Result result =
@@ -123,12 +126,36 @@ final class Scripts {
             user.check(spec, words, semantics.version());
         }
         if (spec.hasKeys()) {
-            checkSlot(spec.keys(words));
+            use(spec, words);
         } else {
             // a message becomes a part of this entry, whatever the slot of its channel
             DataRequests.checkChannels(words.subList(1, 2));
         }
         return plain(steps.execute(requests.step(spec, words)));
+    }
+
+    private void use(CommandSpec spec, List<Bytes> words) throws RefusedException {
+        List<Bytes> keys = spec.keys(words);
+        DataRequests.checkLengths(keys);
+        if (held != null) {
+            if (user != null) {
+                user.checkPatterns(spec, words);
+            }
+            held.use(keys);
+            return;
+        }
+        try {
+            checkSlot(keys);
+        } catch (RefusedException refused) {
+            if (refused.isLimit() && semantics.rollsBackAtLimits()) {
+                throw LimitExceeded.ofSlot(refused.reply().text());
+            }
+            throw refused;
+        }
+        String option = spec.keySpec().patternOption(words);
+        if (option != null && semantics.rollsBackAtLimits()) {
+            throw LimitExceeded.ofSlot("ERR " + option + " option of SORT denied in cluster mode.");
+        }
     }
 
     private void checkSlot(List<Bytes> keys) throws RefusedException {

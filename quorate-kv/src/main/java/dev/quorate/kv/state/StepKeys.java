@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The keys that writes and queries name, and the slots whose locks they wait for.
 public final class StepKeys {
@@ -41,6 +42,7 @@ public final class StepKeys {
             case KvWrite.HashSet w -> List.of(w.key());
             case KvWrite.HashDelete w -> List.of(w.key());
             case KvWrite.HashIncrement w -> List.of(w.key());
+            case KvWrite.KeepVersions w -> w.keys();
             case KvWrite.Delete w -> w.keys();
             case KvWrite.SetMany w -> everyOther(w.keysAndValues());
             case KvWrite.Call(DataCall call) -> DataRequests.specOf(call).keys(call.words());
@@ -67,6 +69,7 @@ public final class StepKeys {
             case KvQuery.Hash q -> List.of(q.key());
             case KvQuery.HashPage q -> List.of(q.key());
             case KvQuery.GetMany q -> q.keys();
+            case KvQuery.Versions q -> q.keys();
             case KvQuery.Exists q -> q.keys();
             case KvQuery.Fingerprint q -> q.keys();
             case KvQuery.Call(DataCall call) -> DataRequests.specOf(call).keys(call.words());
@@ -81,6 +84,42 @@ public final class StepKeys {
                     KvQuery.Events _ ->
                     List.of();
         };
+    }
+
+    /// The commands of a transaction, or the step itself.
+    public static List<Step> commandsOf(Step step) {
+        return step instanceof Step.Change(KvWrite.Transaction all) ? all.steps() : List.of(step);
+    }
+
+    /// The words of a step that the group parses itself; otherwise null.
+    public static @Nullable DataCall callOf(Step step) {
+        return switch (step) {
+            case Step.Change(KvWrite.Call(DataCall call)) -> call;
+            case Step.Ask(KvQuery.Call(DataCall call)) -> call;
+            default -> null;
+        };
+    }
+
+    /// Whether a step has a `SORT` that finds further keys by a pattern.
+    public static boolean hasPatterns(Step step) {
+        for (Step command : commandsOf(step)) {
+            DataCall call = callOf(command);
+            if (call != null
+                    && DataRequests.specOf(call).keySpec().patternOption(call.words()) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether a step can change nothing.
+    public static boolean isReadOnly(Step step) {
+        for (Step command : commandsOf(step)) {
+            if (command instanceof Step.Change) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// The names among alternating names and values.

@@ -5,14 +5,17 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Limits;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Executes several commands as one: their entry is applied whole or not at all.
@@ -32,7 +35,12 @@ final class Transactions {
 
     Reply execute(KvWrite.Transaction transaction, Steps steps, long stampMicros) {
         for (Watched watched : transaction.watched()) {
-            Bytes now = fingerprint(watched.keys(), stampMicros);
+            boolean isVersion =
+                    watched.fingerprint().length() == Long.BYTES && watched.keys().size() == 1;
+            Bytes now =
+                    isVersion
+                            ? version(watched.keys().getFirst(), stampMicros)
+                            : fingerprint(watched.keys(), stampMicros);
             if (now == null || !now.equals(watched.fingerprint())) {
                 return new Reply.NoSequence();
             }
@@ -49,6 +57,26 @@ final class Transactions {
                                     .reply(LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX)));
         }
         return new Reply.Sequence(answers);
+    }
+
+    /// The reply to `WATCH`. A key whose version is not kept gets one that never matches.
+    Reply versions(List<Bytes> watched, long micros) {
+        List<Bytes> versions = new ArrayList<>();
+        for (Bytes key : watched) {
+            versions.add(
+                    Objects.requireNonNullElse(
+                            version(key, micros), Bytes.wrap(new byte[Long.BYTES])));
+        }
+        return new Reply.Sequence(Elements.bulks(versions));
+    }
+
+    /// Includes whether the key exists, because it may expire before it is swept. Null if its
+    /// version is not kept.
+    private @Nullable Bytes version(Bytes key, long micros) {
+        long version = keys.version(key);
+        return version == 0
+                ? null
+                : new BytesWriter().i64(2 * version + (keys.exists(key, micros) ? 1 : 0)).finish();
     }
 
     /// A hash value of the state of some keys; null if there are too many fields.

@@ -55,10 +55,10 @@ final class Writes {
         try {
             return undoneAtLimits(write, stampMicros);
         } catch (LimitExceeded limit) {
-            return write instanceof KvWrite.Transaction
-                    ? new Reply.Failure(
-                            "EXECABORT Transaction discarded because of: " + limit.getMessage())
-                    : limit.reply();
+            return limit.ofWrite(
+                    write instanceof KvWrite.Transaction
+                            ? "EXECABORT Transaction discarded because of: "
+                            : "");
         }
     }
 
@@ -78,20 +78,23 @@ final class Writes {
         List<Reply> replies = new ArrayList<>();
         long bytes = 0;
         for (KvWrite write : writes) {
-            Bytes reply;
+            Reply result;
             try {
                 keys.work().check();
-                reply =
-                        ReplyCodec.encode(
-                                replies.isEmpty()
-                                        ? apply(write, stampMicros)
-                                        : undoneAtLimits(write, stampMicros));
+                result =
+                        replies.isEmpty()
+                                ? apply(write, stampMicros)
+                                : undoneAtLimits(write, stampMicros);
             } catch (LimitExceeded _) {
                 break;
             }
+            Bytes reply = ReplyCodec.encode(result);
             replies.add(new Reply.Bulk(reply));
             bytes += reply.length();
-            if (bytes > BATCH_REPLY_BYTES || keys.work().left() < Work.STEPS_MAX / 2) {
+            // later writes must not overtake a script that runs again as a transaction
+            if (result instanceof Reply.OtherSlots
+                    || bytes > BATCH_REPLY_BYTES
+                    || keys.work().left() < Work.STEPS_MAX / 2) {
                 break;
             }
         }
@@ -130,6 +133,10 @@ final class Writes {
             case GetAndDelete(Bytes key) -> getAndDelete(key, stampMicros);
             case GetAndExpire(Bytes key, Expiry expiry) -> getAndExpire(key, expiry, stampMicros);
             case Expire expire -> expire(expire, stampMicros);
+            case KvWrite.KeepVersions(List<Bytes> watched) -> {
+                watched.forEach(keys::watch);
+                yield new Transactions(keys).versions(watched, stampMicros);
+            }
             case Persist(Bytes key) -> persist(key, stampMicros);
             case KvWrite.HashSet set -> hashes.set(set, stampMicros);
             case KvWrite.HashDelete(Bytes key, List<Bytes> names) ->
@@ -176,7 +183,7 @@ final class Writes {
                     case IF_PRESENT -> old != null;
                 };
         if (holds) {
-            store(set.key(), new Cell(set.value(), expiryMicros(set.expiry(), old, now)), now);
+            store(set.key(), set.value(), set.expiry(), old, now);
         }
         return switch (set.answer()) {
             case OK -> holds ? Reply.OK : Reply.NIL;
@@ -193,7 +200,7 @@ final class Writes {
         }
         boolean holds = (old != null && old.value().equals(set.expected())) == set.equal();
         if (holds) {
-            store(set.key(), new Cell(set.value(), expiryMicros(set.expiry(), old, now)), now);
+            store(set.key(), set.value(), set.expiry(), old, now);
         }
         if (set.answer() == KvWrite.Answer.OLD) {
             return value(old);
@@ -212,7 +219,7 @@ final class Writes {
     private Reply delete(List<Bytes> deleted, long now) {
         long count = 0;
         for (Bytes key : deleted) {
-            if (keys.live(key, now) != null) {
+            if (keys.exists(key, now)) {
                 keys.remove(key);
                 count++;
             }
@@ -264,7 +271,7 @@ final class Writes {
         keys.emits(KeyEvent.SET);
         boolean anyLive = false;
         for (int i = 0; i < keysAndValues.size(); i += 2) {
-            anyLive |= keys.live(keysAndValues.get(i), now) != null;
+            anyLive |= keys.exists(keysAndValues.get(i), now);
         }
         boolean holds = condition != Condition.IF_ABSENT || !anyLive;
         for (int i = 0; holds && i < keysAndValues.size(); i += 2) {
@@ -325,6 +332,14 @@ final class Writes {
         }
         keys.put(key, old.expiringAt(Cell.NEVER));
         return new Reply.Int(1);
+    }
+
+    /// A kept expiry removes nothing: a locked key may outlive it.
+    private void store(Bytes key, Bytes value, Expiry expiry, @Nullable Cell old, long now) {
+        store(
+                key,
+                new Cell(value, expiryMicros(expiry, old, now)),
+                expiry instanceof Expiry.Keep ? 0 : now);
     }
 
     /// Stores a value, or removes the key if its expiry is in the past.

@@ -71,6 +71,7 @@ public final class ShardRows {
             case KvWrite.Clear clear -> all(clear.vshards());
             case KvWrite.Delete(List<Bytes> keys) -> ofFirst(keys);
             case KvWrite.SetMany many -> ofFirst(many.keysAndValues());
+            case KvWrite.KeepVersions w -> ofFirst(w.keys());
             case KvWrite.Set w -> of(w.key());
             case KvWrite.Increment w -> of(w.key());
             case KvWrite.Append w -> of(w.key());
@@ -87,6 +88,8 @@ public final class ShardRows {
             case KvWrite.RunScript w -> List.of(KeySlot.vshardOfSlot(w.call().slot()));
             case KvWrite.Batch w ->
                     w.writes().stream().flatMap(one -> of(one).stream()).distinct().toList();
+            case KvWrite.Transaction w when w.steps().isEmpty() && !w.watched().isEmpty() ->
+                    ofFirst(w.watched().getFirst().keys());
             case KvWrite.Transaction w ->
                     w.steps().stream().flatMap(step -> of(step).stream()).distinct().toList();
         };
@@ -113,6 +116,7 @@ public final class ShardRows {
             case KvQuery.Hash q -> of(q.key());
             case KvQuery.HashPage q -> of(q.key());
             case KvQuery.Fingerprint q -> ofFirst(q.keys());
+            case KvQuery.Versions q -> ofFirst(q.keys());
             case KvQuery.Page q -> all(q.vshards());
             case KvQuery.Random q -> all(q.vshards());
             case KvQuery.Follow q -> of(q.key());

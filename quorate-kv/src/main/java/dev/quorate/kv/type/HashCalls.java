@@ -57,7 +57,7 @@ public final class HashCalls {
         Bytes key = words.next();
         Cell old = new Elements(keys).find(key, Cell.HASH, now);
         Bytes name = words.next();
-        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        Cell hash = old == null ? Cell.hash(keys.newStamp(key, now), 0, Cell.NEVER) : old;
         Bytes present = keys.field(key, hash, name);
         String sum = StringParts.sum(present, words.next(), "ERR hash value is not a float");
         keys.putField(key, hash, name, Bytes.utf8(sum));

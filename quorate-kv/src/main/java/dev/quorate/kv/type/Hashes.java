@@ -32,7 +32,7 @@ public final class Hashes {
         if (old != null && !old.isHash()) {
             return Elements.WRONG_TYPE;
         }
-        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        Cell hash = old == null ? Cell.hash(keys.newStamp(set.key(), now), 0, Cell.NEVER) : old;
         long added = 0;
         for (int i = 0; i < set.namesAndValues().size(); i += 2) {
             Bytes name = set.namesAndValues().get(i);
@@ -74,7 +74,8 @@ public final class Hashes {
         if (old != null && !old.isHash()) {
             return Elements.WRONG_TYPE;
         }
-        Cell hash = old == null ? Cell.hash(keys.newStamp(now), 0, Cell.NEVER) : old;
+        Cell hash =
+                old == null ? Cell.hash(keys.newStamp(increment.key(), now), 0, Cell.NEVER) : old;
         Bytes present = keys.field(increment.key(), hash, increment.name());
         OptionalLong number = present == null ? OptionalLong.of(0) : Decimal.parse(present);
         if (number.isEmpty()) {

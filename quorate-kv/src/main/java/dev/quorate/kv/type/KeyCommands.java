@@ -7,11 +7,9 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.AcrossSlots;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
@@ -19,10 +17,8 @@ import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
-import java.util.ArrayList;
-import java.util.HashSet;
+import dev.quorate.types.KeySlot;
 import java.util.List;
-import java.util.Set;
 
 /// Executes commands on keys of any type.
 public final class KeyCommands {
@@ -34,7 +30,6 @@ public final class KeyCommands {
             List.of(
                     GENERIC.write("copy", -3, DENYOOM)
                             .keys(1, 2)
-                            .acrossSlots(AcrossSlots.COPY)
                             .since(V2)
                             .emits(KeyEvent.COPY_TO)
                             .doc("6.2.0", "O(N)", "Copies a key to another.")
@@ -48,20 +43,18 @@ public final class KeyCommands {
                             .runs(KeyCommands::describe),
                     GENERIC.write("rename", 3)
                             .keys(1, 2)
-                            .acrossSlots(AcrossSlots.RENAME)
                             .since(V2)
                             .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
                             .doc("1.0.0", "O(1)", "Gives a key another name.")
                             .runs(on -> on.rename(/* onlyIfAbsent= */ false)),
                     GENERIC.write("renamenx", 3, FAST)
                             .keys(1, 2)
-                            .acrossSlots(AcrossSlots.RENAME_IF_ABSENT)
                             .since(V2)
                             .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
                             .doc("1.0.0", "O(1)", "Gives a key another name that no key has.")
                             .runs(on -> on.rename(/* onlyIfAbsent= */ true)),
                     GENERIC.write("sort", -2, DENYOOM)
-                            .keys(new KeySpec.SourceAndStore())
+                            .keys(new KeySpec.SourceAndStore(/* mayStore= */ true))
                             .reply(ReplySize.MANY_VALUES)
                             .alsoIn(
                                     AclCategory.DANGEROUS,
@@ -77,12 +70,10 @@ public final class KeyCommands {
                                     "1.0.0",
                                     "O(N*log(N))",
                                     "Returns or stores the sorted elements of a list or a set.")
-                            .differs(
-                                    "As in a Redis Cluster, without GET and without BY for other"
-                                            + " keys.")
+                            .differs("GET, and BY with other keys, only on the plain port.")
                             .runs(on -> on.sort(/* mayStore= */ true)),
                     GENERIC.read("sort_ro", -2)
-                            .key(1)
+                            .keys(new KeySpec.SourceAndStore(/* mayStore= */ false))
                             .reply(ReplySize.MANY_VALUES)
                             .alsoIn(
                                     AclCategory.DANGEROUS,
@@ -97,9 +88,7 @@ public final class KeyCommands {
                                     "7.0.0",
                                     "O(N*log(N))",
                                     "Returns the sorted elements of a list or a set.")
-                            .differs(
-                                    "As in a Redis Cluster, without GET and without BY for other"
-                                            + " keys.")
+                            .differs("GET, and BY with other keys, only on the plain port.")
                             .runs(on -> on.sort(/* mayStore= */ false)));
 
     private static final Reply ZERO = new Reply.Int(0);
@@ -110,12 +99,14 @@ public final class KeyCommands {
 
     private static final int SMALL_COLLECTION = 128;
 
+    private final Invocation call;
     private final Keyspace keys;
     private final Words words;
     private final long now;
     private final Sorting sorting;
 
     public KeyCommands(Invocation call) {
+        this.call = call;
         this.keys = call.keys();
         this.words = call.words();
         this.now = call.now();
@@ -136,7 +127,11 @@ public final class KeyCommands {
         if (onlyIfAbsent && keys.live(to, now) != null) {
             return ZERO;
         }
-        if (!from.equals(to)) {
+        if (keys.held() != null && KeySlot.of(from.toByteArray()) != KeySlot.of(to.toByteArray())) {
+            Cell copy = new ElementCopy(call, from, cell).under(to, now);
+            keys.remove(from);
+            keys.put(to, copy);
+        } else if (!from.equals(to)) {
             keys.rename(from, to, cell);
         }
         return onlyIfAbsent ? ONE : Reply.OK;
@@ -165,45 +160,8 @@ public final class KeyCommands {
         if (cell == null || (!replaces && keys.live(to, now) != null)) {
             return ZERO;
         }
-        if (!cell.isCollection()) {
-            keys.put(to, cell);
-            return ONE;
-        }
-        boolean isSorted = cell.kind() == Cell.SORTED_SET;
-        Cell target = cell.withStamp(keys.newStamps(now, isSorted ? 2 : 1));
-        // reads all, which may be too much, before it writes
-        List<Element> found = elements(from, cell);
-        List<Element> byScore = isSorted ? elements(from, cell.byScore()) : List.of();
-        if (cell.kind() == Cell.STREAM) {
-            dropRemovedGroups(found);
-        }
-        found.forEach(one -> keys.putField(to, target, one.name(), one.value()));
-        byScore.forEach(one -> keys.putField(to, target.byScore(), one.name(), one.value()));
-        keys.put(to, target);
+        keys.put(to, new ElementCopy(call, from, cell).under(to, now));
         return ONE;
-    }
-
-    private record Element(Bytes name, Bytes value) {}
-
-    private List<Element> elements(Bytes key, Cell cell) {
-        List<Element> found = new ArrayList<>();
-        Elements.Collected size = new Elements.Collected();
-        keys.visitFields(
-                key,
-                cell,
-                Bytes.EMPTY,
-                (name, value) -> found.add(new Element(name, value)) && size.addMoved(name, value));
-        return found;
-    }
-
-    /// Removed groups of a stream leave rows that are removed later.
-    private static void dropRemovedGroups(List<Element> elements) {
-        Set<Long> groups = new HashSet<>();
-        elements.forEach(one -> groups.add(StreamRows.numberOfGroup(one.name(), one.value())));
-        elements.removeIf(one -> {
-            long group = StreamRows.groupOfPart(one.name());
-            return group >= 0 && !groups.contains(group);
-        });
     }
 
     private Reply describe() {

@@ -289,7 +289,8 @@ public final class Lists {
         }
     }
 
-    private static Bytes name(long position) {
+    /// The name of the element at a position.
+    public static Bytes name(long position) {
         // so that negative positions sort first
         return Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(position ^ Long.MIN_VALUE).array());
@@ -327,7 +328,7 @@ public final class Lists {
     }
 
     private Cell push(Bytes key, @Nullable Cell old, List<Bytes> values, boolean atHead) {
-        Cell list = old == null ? Cell.list(keys.newStamp(now), 0, 0, Cell.NEVER) : old;
+        Cell list = old == null ? Cell.list(keys.newStamp(key, now), 0, 0, Cell.NEVER) : old;
         long first = list.first();
         long size = list.fields();
         for (Bytes value : values) {
@@ -346,7 +347,7 @@ public final class Lists {
             keys.remove(key);
             return;
         }
-        Cell list = Cell.list(keys.newStamp(now), 0, 0, Cell.NEVER);
+        Cell list = Cell.list(keys.newStamp(key, now), 0, 0, Cell.NEVER);
         keys.remove(key);
         push(key, list, values, false);
     }
@@ -437,7 +438,7 @@ public final class Lists {
                 exists && !(isSame && source.fields() == 1)
                         ? null
                         : Cell.list(
-                                keys.newStamp(now),
+                                keys.newStamp(to, now),
                                 0,
                                 0,
                                 isSame ? source.expiryMicros() : Cell.NEVER);
@@ -580,7 +581,7 @@ public final class Lists {
         } else if (kept.count() < removed) {
             // the others are removed later, like those of a removed list
             List<Bytes> values = part(key, list, kept.first(), kept.count());
-            Cell fresh = Cell.list(keys.newStamp(now), 0, 0, list.expiryMicros());
+            Cell fresh = Cell.list(keys.newStamp(key, now), 0, 0, list.expiryMicros());
             push(key, fresh, values, false);
         } else if (removed > 0) {
             if (removed > Elements.MOVED_MAX) {

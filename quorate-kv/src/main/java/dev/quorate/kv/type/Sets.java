@@ -171,7 +171,7 @@ public final class Sets {
         if (combined.isEmpty()) {
             keys.remove(target);
         } else {
-            Cell set = created();
+            Cell set = created(target);
             keys.remove(target);
             add(target, set, combined);
         }
@@ -244,12 +244,12 @@ public final class Sets {
 
     private Reply add(Bytes key, List<Bytes> members) {
         Cell old = elements.find(key, Cell.SET, now);
-        return add(key, old == null ? created() : old, members);
+        return add(key, old == null ? created(key) : old, members);
     }
 
     /// A set without members.
-    private Cell created() {
-        return Cell.collection(Cell.SET, keys.newStamp(now), 0, Cell.NEVER);
+    private Cell created(Bytes key) {
+        return Cell.collection(Cell.SET, keys.newStamp(key, now), 0, Cell.NEVER);
     }
 
     private Reply add(Bytes key, Cell set, List<Bytes> members) {
@@ -295,7 +295,7 @@ public final class Sets {
             return ZERO;
         }
         if (!from.equals(to)) {
-            Cell target = old == null ? created() : old;
+            Cell target = old == null ? created(to) : old;
             remove(from, member);
             add(to, target, member);
         }

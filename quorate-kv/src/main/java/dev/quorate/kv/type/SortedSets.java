@@ -355,8 +355,8 @@ public final class SortedSets {
     }
 
     /// A sorted set without members.
-    private Cell created() {
-        return Cell.collection(Cell.SORTED_SET, keys.newStamps(now, 2), 0, Cell.NEVER);
+    private Cell created(Bytes key) {
+        return Cell.collection(Cell.SORTED_SET, keys.newStamps(key, now, 2), 0, Cell.NEVER);
     }
 
     /// Replaces a key of any type by a sorted set.
@@ -366,7 +366,7 @@ public final class SortedSets {
             keys.remove(target);
             return new Reply.Int(0);
         }
-        Change change = new Change(target, created());
+        Change change = new Change(target, created(target));
         keys.remove(target);
         for (ScoreOrder.Scored one : members) {
             change.set(one.member(), one.score(), Conditions.NONE);
@@ -695,7 +695,7 @@ public final class SortedSets {
             if (old == null || old != score) {
                 Cell own = set;
                 if (own == null) {
-                    own = created();
+                    own = created(key);
                     set = own;
                 }
                 if (old != null) {

@@ -9,9 +9,10 @@ import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// Executes `SORT`. As in Redis Cluster, elements cannot be sorted by the values of other keys,
-/// which may be in other slots.
+/// Executes `SORT`. Only a transaction can use the values of other keys, which may be in any slot.
 final class Sorting {
     private final Keyspace keys;
     private final Lists lists;
@@ -21,8 +22,8 @@ final class Sorting {
         this.lists = new Lists(call);
     }
 
-    /// An element with its value as a number; 0 if it is sorted as text.
-    private record Sorted(Bytes element, double number) {}
+    /// An element with what it is sorted by: first the number, then the text.
+    private record Sorted(Bytes element, double number, Bytes text) {}
 
     /// Options of the command.
     private static final class Options {
@@ -33,8 +34,10 @@ final class Sorting {
         private long most = -1;
         private Bytes target = Bytes.EMPTY;
         private boolean isStored;
+        private @Nullable SortPattern by;
+        private final List<SortPattern> gets = new ArrayList<>();
 
-        Options(Words words, boolean mayStore) {
+        Options(Words words, boolean mayStore, boolean hasAllKeys) {
             while (words.hasMore()) {
                 String option = words.option();
                 switch (option) {
@@ -46,14 +49,19 @@ final class Sorting {
                         most = words.integer();
                     }
                     case "by" -> {
-                        if (words.next().toUtf8().contains("*")) {
+                        by = new SortPattern(words.next());
+                        if (by.namesKeys() && !hasAllKeys) {
                             throw new RefusedWrite("ERR BY option of SORT denied in cluster mode.");
                         }
-                        isSorted = false;
+                        isSorted &= by.namesKeys();
                     }
-                    case "get" ->
+                    case "get" -> {
+                        if (!hasAllKeys) {
                             throw new RefusedWrite(
                                     "ERR GET option of SORT denied in cluster mode.");
+                        }
+                        gets.add(new SortPattern(words.next()));
+                    }
                     case "store" -> {
                         if (!mayStore) {
                             throw Words.syntax();
@@ -67,22 +75,50 @@ final class Sorting {
         }
     }
 
-    /// `SORT key [BY constant] [LIMIT offset count] [ASC | DESC] [ALPHA] [STORE target]`.
+    /// `SORT key [BY pattern] [LIMIT offset count] [GET pattern …] [ASC | DESC] [ALPHA] [STORE
+    /// target]`.
     Reply execute(Words words, boolean mayStore, long now) {
         Bytes key = words.next();
-        Options options = new Options(words, mayStore);
-        List<Bytes> found = limited(sorted(elements(key, now), options), options);
+        Options options = new Options(words, mayStore, keys.held() != null);
+        Cell cell = keys.live(key, now);
+        List<Bytes> elements = elements(key, cell);
+        if (options.isSorted) {
+            elements = sorted(elements, options, now);
+        } else if (options.isDescending && keys.semantics().reversesUnsorted()) {
+            elements = elements.reversed();
+        }
+        List<Optional<Bytes>> found = values(limited(elements, options), options.gets, now);
         if (!options.isStored) {
-            return new Reply.Sequence(Elements.bulks(found));
+            return new Reply.Sequence(
+                    found.stream()
+                            .map(value -> value.<Reply>map(Reply.Bulk::new).orElse(Reply.NIL))
+                            .toList());
         }
         Elements.checkMoved(found.size());
-        lists.replace(options.target, found);
+        lists.replace(
+                options.target, found.stream().map(value -> value.orElse(Bytes.EMPTY)).toList());
         return new Reply.Int(found.size());
     }
 
+    /// For each element the values of all patterns; without patterns the elements.
+    private List<Optional<Bytes>> values(List<Bytes> elements, List<SortPattern> gets, long now) {
+        if (gets.isEmpty()) {
+            return elements.stream().map(Optional::of).toList();
+        }
+        Elements.Collected size = new Elements.Collected();
+        List<List<Optional<Bytes>>> columns =
+                gets.stream().map(get -> get.values(keys, elements, now, size)).toList();
+        List<Optional<Bytes>> values = new ArrayList<>();
+        for (int i = 0; i < elements.size(); i++) {
+            for (List<Optional<Bytes>> column : columns) {
+                values.add(column.get(i));
+            }
+        }
+        return values;
+    }
+
     /// The elements in their order; those of a set are sorted by their bytes.
-    private List<Bytes> elements(Bytes key, long now) {
-        Cell cell = keys.live(key, now);
+    private List<Bytes> elements(Bytes key, @Nullable Cell cell) {
         if (cell == null) {
             return List.of();
         }
@@ -102,20 +138,24 @@ final class Sorting {
         return found.items;
     }
 
-    private List<Bytes> sorted(List<Bytes> elements, Options options) {
-        if (!options.isSorted) {
-            return elements;
-        }
+    private List<Bytes> sorted(List<Bytes> elements, Options options, long now) {
+        List<Optional<Bytes>> weights =
+                values(elements, options.by == null ? List.of() : List.of(options.by), now);
         List<Sorted> sorted = new ArrayList<>();
-        for (Bytes element : elements) {
-            sorted.add(new Sorted(element, options.isText ? 0 : number(element)));
+        for (int i = 0; i < elements.size(); i++) {
+            Bytes element = elements.get(i);
+            Bytes weight = weights.get(i).orElse(Bytes.EMPTY);
+            sorted.add(
+                    options.isText
+                            ? new Sorted(element, weights.get(i).isPresent() ? 1 : 0, weight)
+                            : new Sorted(element, number(weight), element));
         }
         // n · log n comparisons
         keys.work().add((long) sorted.size() * Integer.toString(sorted.size(), 2).length());
         keys.work().check();
         Comparator<Sorted> order =
                 Comparator.comparingDouble(Sorted::number)
-                        .thenComparing(Sorted::element, Bytes::compareUnsigned);
+                        .thenComparing(Sorted::text, Bytes::compareUnsigned);
         sorted.sort(options.isDescending ? order.reversed() : order);
         return sorted.stream().map(Sorted::element).toList();
     }

@@ -138,7 +138,7 @@ final class StreamGroups {
         Cell old = makesStream ? find(key, now) : existing(key, now);
         StreamId first = start(start, old == null ? StreamId.ZERO : StreamHeader.of(old).last());
         StreamHeader stream =
-                old == null ? StreamHeader.empty(keys.newStamp(now)) : StreamHeader.of(old);
+                old == null ? StreamHeader.empty(keys.newStamp(key, now)) : StreamHeader.of(old);
         Cell changed = stream.withNewGroup().cell(old == null ? Cell.NEVER : old.expiryMicros());
         StreamRows rows = new StreamRows(keys, key, changed);
         if (old != null && StreamGroup.find(rows, name) != null) {

@@ -254,7 +254,7 @@ public final class Streams {
             if (!mayCreate) {
                 return Reply.NIL;
             }
-            stream = StreamHeader.empty(keys.newStamp(now));
+            stream = StreamHeader.empty(keys.newStamp(key, now));
         }
         long expiryMicros = old == null ? Cell.NEVER : old.expiryMicros();
         StreamRows rows = new StreamRows(keys, key, stream.cell(expiryMicros));

@@ -20,17 +20,21 @@ class ShardOrderTest {
 
     /// A write if its name begins with `w`.
     private final class Named implements ShardOrder.Command {
-        private final int vshard;
+        private final List<Integer> vshards;
         private final String name;
 
         Named(int vshard, String name) {
-            this.vshard = vshard;
+            this(List.of(vshard), name);
+        }
+
+        Named(List<Integer> vshards, String name) {
+            this.vshards = vshards;
             this.name = name;
         }
 
         @Override
-        public int vshard() {
-            return vshard;
+        public List<Integer> vshards() {
+            return vshards;
         }
 
         @Override
@@ -141,5 +145,48 @@ class ShardOrderTest {
         enter(1, "w3");
         refuseAndRetry(5_000);
         assertThat(requests).hasToString("[[w1], [w1], [w3], [w3]]");
+    }
+
+    private void queue(List<Integer> vshards, String name) {
+        order.enter(new Named(vshards, name));
+    }
+
+    @Test
+    void aTransactionHasItsPlaceOnAllItsVShardsAndTakesTheNextAlong() {
+        enter(2, "w1");
+        queue(List.of(1, 2), "w2");
+        queue(List.of(2, 3), "w3");
+        enter(3, "r4");
+        queue(List.of(1, 3), "w5");
+        enter(4, "w6");
+        assertThat(requests).hasToString("[[w1], [w6]]");
+        done(0);
+        assertThat(requests).hasToString("[[w1], [w6], [w2, w3]]");
+        done(2);
+        done(3);
+        assertThat(requests).hasToString("[[w1], [w6], [w2, w3], [r4], [w5]]");
+    }
+
+    @Test
+    void refusedTransactionsFailSingly() {
+        queue(List.of(1, 2), "w1");
+        queue(List.of(1, 3), "w2");
+        order.start();
+        refuseAndRetry(0);
+        refuseAndRetry(RETRY_NANOS);
+        assertThat(requests).hasToString("[[w1, w2], [w1], [w2]]");
+        assertThat(givenUp).containsExactly("w1");
+    }
+
+    @Test
+    void aCommandWithUnknownKeysRunsBetweenItsNeighbours() {
+        enter(1, "w1");
+        queue(ShardOrder.ANY, "w2");
+        enter(2, "r3");
+        assertThat(requests).hasSize(1);
+        done(0);
+        assertThat(requests).hasSize(2);
+        done(1);
+        assertThat(requests).hasToString("[[w1], [w2], [r3]]");
     }
 }

@@ -10,8 +10,13 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.Shards;
+import dev.quorate.node.UnknownException;
 import dev.quorate.node.config.AnnouncedAddress;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.node.transaction.Workspace;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
@@ -29,8 +34,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of three nodes with state machines for this node only, which run on one thread. Tests
 /// can delay or replace the outcomes.
-public final class FakeCluster implements Cluster, Shards, AutoCloseable {
+public final class FakeCluster implements Cluster, Shards, TransactionRunner.Source, AutoCloseable {
     private volatile int version = ClusterVersion.LATEST;
     static final NodeId SELF = new NodeId(1);
     public static final NodeId OTHER = new NodeId(2);
@@ -60,6 +67,8 @@ public final class FakeCluster implements Cluster, Shards, AutoCloseable {
     private final AtomicInteger submitted = new AtomicInteger();
     private final AtomicInteger cancelled = new AtomicInteger();
     private final AtomicBoolean failing = new AtomicBoolean();
+    private final Queue<FakeRun> runs = new ConcurrentLinkedQueue<>();
+    private volatile boolean failsCommits;
     private boolean holding;
     private long index;
     private long nowMicros = 1_700_000_000_000_000L;
@@ -232,7 +241,7 @@ public final class FakeCluster implements Cluster, Shards, AutoCloseable {
             VShardId vshard, Bytes query, ReadLevel level, Duration deadline, Reach reach) {
         lastLevel = level;
         lastReadDeadline = deadline;
-        Outcome late = new Outcome.Rejected(Code.TIMEOUT, Retry.LATER, null, "time is over");
+        Outcome late = new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "time is over");
         return run(
                         reach,
                         () ->
@@ -283,6 +292,60 @@ public final class FakeCluster implements Cluster, Shards, AutoCloseable {
             thread.execute(task);
         }
         return future;
+    }
+
+    /// Runs each job in one step of the cluster's thread.
+    @Override
+    public TransactionRunner transactions() {
+        return this::transact;
+    }
+
+    private <W extends Workspace, R> CompletableFuture<R> transact(TransactionJob<W, R> job) {
+        List<R> result = new ArrayList<>();
+        Supplier<Bytes> work =
+                () -> {
+                    FakeRun run = new FakeRun(this::machine, this::command);
+                    runs.add(run);
+                    result.addAll(run.run(List.of(job), failsCommits));
+                    return Bytes.EMPTY;
+                };
+        return run(Reach.FORWARD, work)
+                .thenApply(ended ->
+                        switch (ended) {
+                            case Outcome.Applied _ -> result.getFirst();
+                            case Outcome.Rejected rejected -> throw new RejectedException(rejected);
+                            case Outcome.Unknown(String why) -> throw new UnknownException(why);
+                        });
+    }
+
+    /// The transactions since the last call.
+    public List<FakeRun> takeRuns() {
+        List<FakeRun> taken = List.copyOf(runs);
+        runs.clear();
+        return taken;
+    }
+
+    /// Makes transactions that write reach their deadline.
+    public void failCommits(boolean fails) {
+        failsCommits = fails;
+    }
+
+    /// Size of the snapshots of all groups, after their sweeps.
+    public int storedBytes() {
+        return CompletableFuture.supplyAsync(this::sweepAndMeasure, thread).join();
+    }
+
+    private int sweepAndMeasure() {
+        ByteArrayOutputStream saved = new ByteArrayOutputStream();
+        for (StateMachine machine : open.values()) {
+            while (machine.tickAtMicros() == 0) {
+                machine.apply(List.of(command(Bytes.EMPTY)));
+            }
+            try (StateMachine.Checkpoint state = machine.checkpoint()) {
+                state.writeTo(saved::write);
+            }
+        }
+        return saved.size();
     }
 
     private Outcome applied(Bytes result) {

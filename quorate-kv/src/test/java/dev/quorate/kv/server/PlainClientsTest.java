@@ -9,11 +9,14 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The listener for clients that do not support Redis Cluster.
 class PlainClientsTest {
@@ -73,8 +76,10 @@ class PlainClientsTest {
         }
     }
 
-    @Test
-    void commandsWithSeveralKeysAreDividedAmongSlots() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
+    void keysMayBeInSeveralSlots(int version) throws IOException {
+        cluster.version(version);
         assertThat(client.call("MSET a 1 b 2 c 3 a 4")).isEqualTo("+OK");
         assertThat(client.call("MGET c x a b a")).isEqualTo("[3, (nil), 4, 2, 4]");
         assertThat(client.call("EXISTS a b b x")).isEqualTo(":3");
@@ -83,11 +88,19 @@ class PlainClientsTest {
         assertThat(client.call("UNLINK a b")).isEqualTo(":1");
         assertThat(client.call("MSET a 1 b"))
                 .isEqualTo("-ERR wrong number of arguments for 'mset' command");
-        assertThat(client.call("MSETNX a 1 b 2")).startsWith("-CROSSSLOT");
+        assertThat(client.call("MSETNX a 1 b 2"))
+                .startsWith(version == ClusterVersion.V3 ? "-CROSSSLOT" : ":1");
+        client.call("RPUSH l x");
+        assertThat(
+                        client.call("RENAME l m")
+                                + client.call("COPY m n")
+                                + client.call("RENAMENX m n")
+                                + client.call("LPOP n"))
+                .isEqualTo("+OK:1:0x");
     }
 
     @Test
-    void dividedCommandsKeepTheOrderOfThePipeline() throws IOException {
+    void commandsOnSeveralSlotsKeepTheOrderOfThePipeline() throws IOException {
         StringBuilder pipeline = new StringBuilder();
         for (int i = 0; i < 100; i++) {
             pipeline.append(Client.encode("SET", "a", "" + i))
@@ -107,6 +120,7 @@ class PlainClientsTest {
     @Test
     void dividedWriteThatFailsInPartIsNotRepeatedByClients() throws IOException {
         // given a command of which one part is executed
+        cluster.version(ClusterVersion.V3);
         cluster.hold();
         client.send("MSET a 1 b 2 c 3");
         await().until(() -> cluster.submitted() == 3);

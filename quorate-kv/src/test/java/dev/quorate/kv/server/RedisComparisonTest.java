@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.route.ListenerRole;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -16,6 +19,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -56,18 +61,26 @@ class RedisComparisonTest {
 
     @TempDir private static Path directory;
     private static RedisServer redis;
+    private static RedisServer standalone;
     private static Map<String, List<String>> forms;
 
     @BeforeAll
     static void start() throws IOException {
         forms = forms();
         redis = RedisServer.start(directory);
+        standalone =
+                RedisServer.start(
+                        Files.createDirectory(directory.resolve("standalone")),
+                        /* isCluster= */ false);
     }
 
     @AfterAll
     static void stop() {
         if (redis != null) {
             redis.close();
+        }
+        if (standalone != null) {
+            standalone.close();
         }
     }
 
@@ -104,31 +117,90 @@ class RedisComparisonTest {
                 "all",
             })
     void answersAreThoseOfRedis(String type) throws Exception {
+        compare(type, ListenerRole.CLUSTER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "strings",
+                "hashes",
+                "lists",
+                "sets",
+                "sorted sets",
+                "streams",
+                "transactions",
+                "across slots",
+                "all"
+            })
+    void answersForKeysInSeveralSlotsAreThoseOfAStandaloneRedis(String type) throws Exception {
+        compare(type, ListenerRole.PLAIN);
+    }
+
+    /// Gives each key its own slot. Some commands run in a script that declares other keys, so that
+    /// those with one key use fetched rows, too.
+    private static Request spread(Request request, boolean mayWrap, Random random) {
+        List<String> words =
+                request.words().stream().map(word -> word.replace("{t}", "k")).toList();
+        boolean isWrapped =
+                mayWrap
+                        && !request.isWrong()
+                        && !words.getFirst().matches("B[LRZ].*|XREAD.*|EVAL.*|XINFO")
+                        && random.nextInt(3) == 0;
+        return new Request(words, request.isWrong(), isWrapped);
+    }
+
+    /// Lets a key expire in both stores.
+    private static void expire(String key, FakeCluster cluster, Client own, Client other)
+            throws IOException {
+        for (Client client : List.of(own, other)) {
+            client.call("EVAL return(redis.call('pexpire',KEYS[1],1)) 2 " + key + " other");
+        }
+        cluster.tickAfter(Duration.ofMillis(2));
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> other.call("EXISTS " + key).equals(":0"));
+    }
+
+    private static void compare(String type, ListenerRole role) throws Exception {
+        boolean isPlain = role == ListenerRole.PLAIN;
+        boolean isQueued = type.equals("transactions");
         List<String> wanted = new ArrayList<>(forms.get("keys"));
         forms.forEach((name, some) -> {
             boolean isWanted =
                     switch (type) {
-                        case "all" -> !name.matches("transactions|.* by name");
+                        case "all" -> !name.matches("transactions|across slots|.* by name");
                         case "transactions" -> name.matches("transactions|hashes|lists|sets");
                         default -> name.equals(type);
                     };
             wanted.addAll(isWanted ? some : List.of());
         });
+        if (isPlain) {
+            wanted.removeIf(form -> form.contains(" DB "));
+        }
         long seed = Long.getLong("redis.seed", 1);
         Random random = new Random(seed);
         List<String> differences = new ArrayList<>();
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server =
+                        KvServer.start(
+                                cluster,
+                                KvServerOptions.of(
+                                        new KvServerOptions.Listener(role, "127.0.0.1", 0)));
                 Client own = new Client(server.address());
-                Client other = new Client(redis.address())) {
+                Client other = new Client((isPlain ? standalone : redis).address())) {
             other.call("FLUSHALL");
             List<Request> sent = new ArrayList<>();
             while (sent.size() < COMMANDS && differences.isEmpty()) {
+                if (isPlain && !isQueued) {
+                    expire("k" + random.nextInt(4), cluster, own, other);
+                }
                 StringBuilder bytes = new StringBuilder();
                 for (int i = 0; i < PIPELINE; i++) {
-                    boolean mayBeWrong = !type.matches("transactions|.* by name");
-                    sent.add(request(wanted, mayBeWrong, random, sent.size() / 8));
-                    bytes.append(Client.encode(sent.getLast().words().toArray(String[]::new)));
+                    boolean mayBeWrong = !type.matches("transactions|across slots|.* by name");
+                    Request next = request(wanted, mayBeWrong, random, sent.size() / 8);
+                    sent.add(isPlain ? spread(next, !isQueued, random) : next);
+                    bytes.append(sent.getLast().encode());
                 }
                 other.raw(bytes.toString());
                 own.raw(bytes.toString());
@@ -151,7 +223,16 @@ class RedisComparisonTest {
     }
 
     /// @param isWrong whether an argument was replaced, added or removed
-    private record Request(List<String> words, boolean isWrong) {
+    private record Request(List<String> words, boolean isWrong, boolean isInScript) {
+        String encode() {
+            Stream<String> start =
+                    isInScript
+                            ? Stream.of(
+                                    "EVAL", "return redis.pcall(unpack(ARGV))", "2", "one", "other")
+                            : Stream.of();
+            return Client.encode(Stream.concat(start, words.stream()).toArray(String[]::new));
+        }
+
         @Override
         public String toString() {
             return String.join(" ", words);
@@ -186,7 +267,8 @@ class RedisComparisonTest {
                 mayBeWrong && random.nextInt(80) == 0 && !words[0].matches(".*(RAND.*|POP)");
         return new Request(
                 List.of(isCut ? Arrays.copyOf(words, words.length - 1) : words),
-                isReplaced || isCut);
+                isReplaced || isCut,
+                /* isInScript= */ false);
     }
 
     private static String word(String name, Random random, int time) {
@@ -247,7 +329,7 @@ class RedisComparisonTest {
         if (command.equals("EXEC")) {
             answer = answer.replaceAll(":[0-9]{2,}", "a time");
         }
-        boolean isSorted = command.equals("SORT") && !request.words().contains("BY");
+        boolean isSorted = command.equals("SORT") && !request.toString().contains("BY x");
         boolean hasOrder =
                 isSorted
                         || !command.matches(

@@ -22,19 +22,24 @@ public final class RedisServer implements AutoCloseable {
     ///
     /// @param directory for its files
     public static RedisServer start(Path directory) throws IOException {
+        return start(directory, /* isCluster= */ true);
+    }
+
+    /// The same, perhaps as a standalone server, like the plain port.
+    static RedisServer start(Path directory, boolean isCluster) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
         int busPort = port > 40_000 ? port - 10_000 : port + 10_000;
         String settings =
-                "--bind 127.0.0.1 --save --hz 500 --cluster-enabled yes --port %d --cluster-port %d --dir %s"
-                        .formatted(port, busPort, directory);
+                "--bind 127.0.0.1 --save --hz 500 --cluster-enabled %s --port %d --cluster-port %d --dir %s"
+                        .formatted(isCluster ? "yes" : "no", port, busPort, directory);
         RedisServer server =
                 new RedisServer(
                         run("redis-server " + settings, directory.resolve("log")),
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        server.awaitSlots();
+        server.awaitSlots(isCluster);
         return server;
     }
 
@@ -49,13 +54,14 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
-    private void awaitSlots() throws IOException {
+    private void awaitSlots(boolean isCluster) throws IOException {
         boolean isReady = false;
         while (!isReady) {
             try (Client client = new Client(address)) {
                 client.call("CLUSTER ADDSLOTSRANGE 0 16383");
                 while (!isReady) {
-                    isReady = client.call("CLUSTER INFO").contains("cluster_state:ok");
+                    isReady =
+                            !isCluster || client.call("CLUSTER INFO").contains("cluster_state:ok");
                 }
             } catch (ConnectException e) {
                 if (!process.isAlive()) {

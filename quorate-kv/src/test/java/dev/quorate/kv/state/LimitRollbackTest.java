@@ -101,7 +101,7 @@ class LimitRollbackTest {
             Effects failed = effects(line, isArchived);
             assertThat(ReplyCodec.decode(failed.reply()))
                     .isInstanceOfSatisfying(
-                            Reply.Failure.class,
+                            Reply.AnyError.class,
                             failure -> assertThat(failure.text()).contains(error));
             assertThat(failed.others()).isEqualTo(effects("tick 0", isArchived).others());
         }
@@ -173,7 +173,7 @@ class LimitRollbackTest {
         test.at(2_000_000);
 
         assertThat(run("multi set @due new ; setbit @a 10000000 1"))
-                .isInstanceOf(Reply.Failure.class);
+                .isInstanceOf(Reply.AnyError.class);
 
         assertThat(test.read(new KvQuery.Size())).isEqualTo(new Reply.Int(0));
         assertThat(test.changes(new KvQuery.Events(1)))
@@ -196,7 +196,7 @@ class LimitRollbackTest {
         List<Reply> replies =
                 ((Reply.Sequence) run("multi incr @a ; " + line + " ; incr @a")).items();
 
-        assertThat(replies.get(1)).isInstanceOf(Reply.Failure.class);
+        assertThat(replies.get(1)).isInstanceOf(Reply.AnyError.class);
         assertThat(run("get @a")).isEqualTo(Reply.list(Reply.text("2")));
     }
 
@@ -229,7 +229,7 @@ class LimitRollbackTest {
     void aCountBeyondWhatAnEntryMayWriteTakesNothing() {
         fill("zadd @z", " 1 " + "m".repeat(60), 110_000);
 
-        assertThat(run("zmpop 1 @z max count 105000")).isInstanceOf(Reply.Failure.class);
+        assertThat(run("zmpop 1 @z max count 105000")).isInstanceOf(Reply.AnyError.class);
         assertThat(run("multi zcard @z ; zcount @z 1 1"))
                 .isEqualTo(Reply.list(new Reply.Int(110_000), new Reply.Int(110_000)));
     }

@@ -57,6 +57,7 @@ final class Transcript {
             case Reply.Nil _ -> "(nil)";
             case Reply.NoSequence _ -> "(none)";
             case Reply.Simple(String text) -> "+" + text;
+            case Reply.OtherSlots(String text) -> text(new Reply.Failure(text));
             case Reply.Failure(String text) -> "-" + text;
             case Reply.Int(long value) -> ":" + value;
             case Reply.Real real -> "," + real.text();

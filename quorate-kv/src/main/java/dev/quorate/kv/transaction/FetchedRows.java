@@ -1,0 +1,226 @@
+package dev.quorate.kv.transaction;
+
+import dev.quorate.kv.engine.Engine;
+import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.kv.transfer.RowQuery;
+import dev.quorate.kv.transfer.RowReplies;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The stored rows of all groups, fetched on demand under the locks of one run. Only keys and
+/// elements exist here: each group derives the other rows itself.
+final class FetchedRows implements RowSource {
+    /// The layout at the coordinator; groups exchange only suffixes.
+    static final Rows ROWS = new Rows(GroupId.METADATA, 0);
+
+    /// Memory for elements and long strings; beyond it they are fetched again.
+    private static final long CACHE_BYTES = 32 << 20;
+
+    private static final int ROW_BYTES = 160;
+
+    /// Limits of the queries that are sent together, and of the long strings in their replies.
+    private static final int QUERY_BYTES = 256 << 10;
+
+    private static final int VALUES_BYTES = 2 << 20;
+
+    private final SlotAccess access;
+    private final Map<Bytes, RowReplies.Header> headers = new HashMap<>();
+    private final Map<Bytes, Bytes> longStrings = new HashMap<>();
+
+    /// Keys whose long strings will probably be needed, in that order.
+    private final LinkedHashSet<Bytes> expected = new LinkedHashSet<>();
+
+    /// By the start of their rows.
+    private final Map<Bytes, FetchedElements> collections = new HashMap<>();
+
+    private long cachedBytes;
+
+    /// Size of the long strings that the cache of the run has, too.
+    private long pinnedBytes;
+
+    FetchedRows(SlotAccess access) {
+        this.access = access;
+    }
+
+    boolean has(Bytes key) {
+        return headers.containsKey(key);
+    }
+
+    /// Fetches keys together, unless they are known.
+    void fetch(List<KeyRead> reads) {
+        List<KeyRead> some = new ArrayList<>(reads.size());
+        int bytes = 0;
+        for (KeyRead read : reads) {
+            if (!has(read.query().key()) || !read.query().names().isEmpty()) {
+                some.add(read);
+                bytes += read.encoded().content().length();
+            }
+            if (bytes > QUERY_BYTES) {
+                ask(some, this::addKey);
+                some.clear();
+                bytes = 0;
+            }
+        }
+        ask(some, this::addKey);
+    }
+
+    private void ask(List<KeyRead> reads, BiConsumer<RowQuery.Key, Bytes> receiver) {
+        List<SlotBytes> queries = new ArrayList<>(reads.size());
+        reads.forEach(read -> queries.add(read.encoded()));
+        List<Bytes> replies = reads.isEmpty() ? List.of() : access.read(queries);
+        for (int i = 0; i < replies.size(); i++) {
+            receiver.accept(reads.get(i).query(), replies.get(i));
+        }
+    }
+
+    private void addKey(RowQuery.Key query, Bytes reply) {
+        BytesReader in = new BytesReader(reply);
+        RowReplies.Header header = RowReplies.Header.read(in);
+        headers.put(query.key(), header);
+        if (header.missingBytes() > 0 && query.bytesMax() > 0) {
+            expected.add(query.key());
+        }
+        if (!header.row().isEmpty() && header.row().at(0) != Cell.STRING) {
+            Cell cell = Cell.decode(header.row());
+            addCollection(
+                    query.slot(),
+                    cell.stamp(),
+                    cell.kind() == Cell.SORTED_SET ? 2 : 1,
+                    /* isStored= */ true);
+            addSpans(in);
+        }
+    }
+
+    /// Registers the consecutive stamps of a collection.
+    ///
+    /// @param isStored whether its group may have elements of it
+    void addCollection(int slot, long stamp, int stamps, boolean isStored) {
+        for (int i = 0; i < stamps; i++) {
+            Bytes start = ROWS.field(slot / KeySlot.PER_VSHARD, stamp + i, Bytes.EMPTY);
+            Bytes end = ROWS.field(slot / KeySlot.PER_VSHARD, stamp + i + 1, Bytes.EMPTY);
+            FetchedElements elements =
+                    collections.computeIfAbsent(
+                            start, _ -> new FetchedElements(slot, start, end, this::fetchPage));
+            if (!isStored) {
+                elements.cover(start, end);
+            }
+        }
+    }
+
+    private void fetchPage(RowQuery.Page page) {
+        makeRoom();
+        addSpans(new BytesReader(access.readUncached(page.slot(), page.encode())));
+    }
+
+    private void addSpans(BytesReader in) {
+        while (in.hasMore()) {
+            RowReplies.Span span = RowReplies.Span.read(in);
+            Bytes from = ROWS.withSuffix(span.from());
+            FetchedElements elements = collectionOf(from);
+            List<Bytes> found = span.rowsAndValues();
+            for (int i = 0; i < found.size(); i += 2) {
+                elements.put(ROWS.withSuffix(found.get(i)), found.get(i + 1));
+                cachedBytes += (long) ROW_BYTES + found.get(i).length() + found.get(i + 1).length();
+            }
+            elements.cover(from, ROWS.withSuffix(span.to()));
+        }
+    }
+
+    private void makeRoom() {
+        if (cachedBytes > CACHE_BYTES) {
+            collections.values().forEach(FetchedElements::evict);
+            longStrings.clear();
+            cachedBytes = 0;
+        }
+    }
+
+    private FetchedElements collectionOf(Bytes row) {
+        return Objects.requireNonNull(collections.get(Rows.collectionOf(row)));
+    }
+
+    /// The slot of a row whose key was fetched.
+    int slotOf(Bytes row) {
+        return Rows.isDataRow(row)
+                ? StepKeys.slotOf(Rows.keyOfData(row))
+                : collectionOf(row).slot();
+    }
+
+    RowReplies.Header header(Bytes key) {
+        if (!has(key)) {
+            fetch(List.of(KeyRead.of(key, KeyRead.share(1), List.of())));
+        }
+        return Objects.requireNonNull(headers.get(key));
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes row) {
+        if (!Rows.isDataRow(row)) {
+            return Rows.isElementRow(row) ? collectionOf(row).get(row) : null;
+        }
+        Bytes key = Rows.keyOfData(row);
+        RowReplies.Header header = header(key);
+        if (header.missingBytes() == 0) {
+            return header.row().isEmpty() ? null : header.row();
+        }
+        if (!longStrings.containsKey(key)) {
+            fetchStrings(key);
+        }
+        return longStrings.get(key);
+    }
+
+    /// Fetches a long string, and the next expected ones.
+    private void fetchStrings(Bytes key) {
+        makeRoom();
+        expected.remove(key);
+        KeyRead first = KeyRead.of(key, Integer.MAX_VALUE, List.of());
+        if (expected.isEmpty() || pinnedBytes > CACHE_BYTES) {
+            addString(
+                    first.query(),
+                    access.readUncached(first.encoded().slot(), first.encoded().content()));
+            return;
+        }
+        List<KeyRead> reads = new ArrayList<>(List.of(first));
+        int bytes = header(key).missingBytes();
+        while (!expected.isEmpty() && bytes < VALUES_BYTES) {
+            Bytes next = expected.removeFirst();
+            reads.add(KeyRead.of(next, Integer.MAX_VALUE, List.of()));
+            bytes += next.length() + header(next).missingBytes();
+        }
+        pinnedBytes += bytes;
+        ask(reads, this::addString);
+    }
+
+    private void addString(RowQuery.Key query, Bytes reply) {
+        longStrings.put(query.key(), RowReplies.Header.read(new BytesReader(reply)).row());
+        cachedBytes += reply.length();
+    }
+
+    @Override
+    public void scan(Bytes from, Bytes to, Engine.Visitor visitor) {
+        if (Rows.isElementRow(from)) {
+            collectionOf(from).scan(from, to, visitor);
+        }
+    }
+
+    @Override
+    public void scanBack(Bytes from, Bytes to, Engine.Visitor visitor) {
+        if (Rows.isElementRow(from)) {
+            collectionOf(from).scanBack(from, to, visitor);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.quorate.kv.transaction;
+
+import dev.quorate.api.Outcome.Code;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.node.transaction.TransactionJob.Mode;
+import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.SlotSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/// Turns requests into jobs for the node's transaction runner. Thread-safe.
+public final class KeyTransactions {
+    /// One instance, so that the jobs of all connections can share runs.
+    @SuppressWarnings("UnnecessaryLambda")
+    private static final Function<SlotAccess, StoreWorkspace> WORKSPACE = StoreWorkspace::new;
+
+    private static final Duration STAGED = Duration.ofMinutes(1);
+
+    /// Size of the queries that are logged with the locks.
+    private static final int FIRST_READ_BYTES = 16 << 10;
+
+    /// Size of the replies after which a job ends.
+    private static final int REPLY_BYTES = 256 << 10;
+
+    private final TransactionRunner runner;
+    private final Scheduler scheduler;
+    private final Duration deadline;
+    private final ScriptReach scripts;
+
+    public KeyTransactions(
+            TransactionRunner runner, Scheduler scheduler, Duration deadline, ScriptReach scripts) {
+        this.runner = runner;
+        this.scheduler = scheduler;
+        this.deadline = deadline;
+        this.scripts = scripts;
+    }
+
+    /// Executes consecutive requests of a connection, in order.
+    ///
+    /// @return the replies to the first requests, at least one; the others were not executed. Fails
+    ///   as [TransactionRunner#run]
+    public CompletableFuture<List<Reply>> run(List<SlotRequest> requests) {
+        boolean isRead = requests.size() == 1 && StepKeys.isReadOnly(requests.getFirst().step());
+        var first = start(requests, isRead ? Mode.READ : Mode.SHARED);
+        CompletableFuture<List<Reply>> replies = GivingUp.on(first, new CompletableFuture<>());
+        var _ =
+                first.whenComplete((results, failure) -> {
+                    // the size of a shared commit is not this request's fault
+                    if (failure == null
+                            ? results.isEmpty()
+                            : !isRead && hasCode(failure, Code.INVALID)) {
+                        runAlone(requests.getFirst(), replies);
+                    } else if (failure == null) {
+                        replies.complete(repliesOf(requests, results));
+                    } else {
+                        replies.completeExceptionally(failure);
+                    }
+                });
+        return replies;
+    }
+
+    private void runAlone(SlotRequest request, CompletableFuture<List<Reply>> replies) {
+        var _ =
+                start(List.of(request), Mode.ALONE)
+                        .whenComplete((results, failure) -> {
+                            if (failure == null) {
+                                replies.complete(repliesOf(List.of(request), results));
+                            } else if (hasCode(failure, Code.TIMEOUT)) {
+                                replies.complete(
+                                        List.of(
+                                                new Reply.Failure(
+                                                        "ERR the value was not copied within "
+                                                                + STAGED.toSeconds()
+                                                                + " seconds, and nothing was"
+                                                                + " changed: give both keys the"
+                                                                + " same hash tag")));
+                            } else {
+                                replies.completeExceptionally(failure);
+                            }
+                        });
+    }
+
+    private static boolean hasCode(Throwable failure, Code code) {
+        return causeOf(failure) instanceof RejectedException rejected
+                && rejected.outcome().code() == code;
+    }
+
+    /// The exception with which a future was completed.
+    public static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    private List<Reply> repliesOf(List<SlotRequest> requests, List<StoreWorkspace.Result> results) {
+        List<Reply> replies = new ArrayList<>(results.size());
+        for (int i = 0; i < results.size(); i++) {
+            scripts.ran(requests.get(i).step(), results.get(i).usedOtherSlots());
+            replies.add(results.get(i).reply());
+        }
+        return replies;
+    }
+
+    private CompletableFuture<List<StoreWorkspace.Result>> start(
+            List<SlotRequest> requests, Mode mode) {
+        SlotSet slots = SlotSet.NONE;
+        List<KeyRead> reads = new ArrayList<>();
+        for (SlotRequest request : requests) {
+            slots = slots.union(request.slots());
+            reads.addAll(KeyRead.of(request.step()));
+        }
+        List<SlotBytes> firstReads = new ArrayList<>(reads.size());
+        int bytes = 0;
+        for (KeyRead read : reads) {
+            bytes += read.encoded().content().length();
+            if (bytes <= FIRST_READ_BYTES) {
+                firstReads.add(read.encoded());
+            }
+        }
+        AtomicInteger stagedStamps = new AtomicInteger();
+        Function<StoreWorkspace, List<StoreWorkspace.Result>> body =
+                workspace -> {
+                    if (mode == Mode.ALONE) {
+                        workspace.allowStaging(stagedStamps);
+                    }
+                    workspace.fetch(reads);
+                    return execute(requests, mode, workspace);
+                };
+        return runner.run(
+                new TransactionJob<>(
+                        mode,
+                        requests.getFirst().slot(),
+                        slots,
+                        firstReads,
+                        WORKSPACE,
+                        body,
+                        mode == Mode.ALONE ? STAGED : deadline));
+    }
+
+    private List<StoreWorkspace.Result> execute(
+            List<SlotRequest> requests, Mode mode, StoreWorkspace workspace) {
+        int home = requests.getFirst().slot();
+        SlotAccess access = workspace.access();
+        List<StoreWorkspace.Result> results = new ArrayList<>(requests.size());
+        long bytes = 0;
+        for (SlotRequest request : requests) {
+            // the log time of an idle group is old; a read uses the clock only for TTL and the like
+            long micros =
+                    mode == Mode.READ
+                            ? Math.max(access.stampOf(home), scheduler.wallMicros())
+                            : access.nextMicros();
+            StoreWorkspace.Result result = workspace.execute(request, home, micros);
+            if (result == null) {
+                break;
+            }
+            results.add(result);
+            bytes += Reply.sizeBytes(result.reply());
+            if (bytes > REPLY_BYTES || workspace.isFull()) {
+                break;
+            }
+        }
+        return results;
+    }
+}

@@ -1,0 +1,17 @@
+package dev.quorate.kv.transaction;
+
+import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.types.SlotSet;
+
+/// A command, script or `EXEC` that runs as a transaction.
+///
+/// @param slot its group decides
+/// @param slots those of the keys that it names, and `slot`
+public record SlotRequest(int slot, SlotSet slots, Step step) {
+    /// Finds the slots of a step.
+    public static SlotRequest of(int slot, Step step) {
+        return new SlotRequest(
+                slot, StepKeys.slotsOf(StepKeys.of(step)).union(SlotSet.of(slot)), step);
+    }
+}

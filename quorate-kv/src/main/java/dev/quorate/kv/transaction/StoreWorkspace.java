@@ -1,0 +1,214 @@
+package dev.quorate.kv.transaction;
+
+import dev.quorate.check.CheckMessage.Stage;
+import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.keyspace.HeldKeys;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.state.StepExecutor;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.kv.transfer.RowWrites;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.Workspace;
+import dev.quorate.service.Change;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The private copy of the store on which one run executes its requests. Not thread-safe.
+final class StoreWorkspace implements Workspace, HeldKeys {
+    /// Stamps that each slot has for one microsecond.
+    private static final int STAMPS = 64;
+
+    private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
+
+    /// The result of a request.
+    ///
+    /// @param usedOtherSlots whether it has used a slot that it does not name
+    record Result(Reply reply, boolean usedOtherSlots) {}
+
+    private record Report(int slot, KeyChanges.Feed feed, Change change) {}
+
+    private final SlotAccess access;
+    private final FetchedRows stored;
+    private final ScratchEngine copy;
+    private final KeyChanges changes = new KeyChanges();
+    private final Keyspace keys;
+    private final List<Report> reports = new ArrayList<>();
+    private int savedReports;
+    private boolean hasUnsaved;
+    private long stampMicros;
+    private int usedStamps;
+
+    // of the present request
+    private SlotSet named = SlotSet.NONE;
+    private @Nullable StagedElements staging;
+    private boolean usedOtherSlots;
+    private boolean needsStaging;
+
+    StoreWorkspace(SlotAccess access) {
+        this.access = access;
+        stored = new FetchedRows(access);
+        copy = new ScratchEngine(stored);
+        keys = new Keyspace(copy, FetchedRows.ROWS, changes, this);
+    }
+
+    SlotAccess access() {
+        return access;
+    }
+
+    /// Fetches the keys that the next requests name.
+    void fetch(List<KeyRead> reads) {
+        stored.fetch(reads);
+    }
+
+    /// Lets requests write ahead of the commit; only for a job that runs alone.
+    void allowStaging(AtomicInteger usedByJob) {
+        staging = new StagedElements(access, usedByJob);
+    }
+
+    /// Executes a request.
+    ///
+    /// @param home the slot whose group publishes its messages
+    /// @return null if it has changed nothing, and needs [#allowStaging]
+    @Nullable Result execute(SlotRequest request, int home, long micros) {
+        named = request.slots();
+        usedOtherSlots = false;
+        needsStaging = false;
+        Reply reply = StepExecutor.execute(keys, request.step(), micros);
+        if (request.step() instanceof Step.Change) {
+            hasUnsaved = true;
+            for (KeyChanges.Feed feed : FEEDS) {
+                for (Change change : changes.take(feed)) {
+                    reports.add(
+                            new Report(
+                                    feed == KeyChanges.Feed.MESSAGES
+                                            ? home
+                                            : StepKeys.slotOf(change.key()),
+                                    feed,
+                                    change));
+                }
+            }
+        }
+        return needsStaging ? null : new Result(reply, usedOtherSlots);
+    }
+
+    /// Whether the present job has written so much that its further requests should wait.
+    boolean isFull() {
+        return keys.work().isFull() || keys.work().left() < Work.STEPS_MAX / 2;
+    }
+
+    @Override
+    public void savepoint() {
+        if (hasUnsaved) {
+            keys.write();
+            hasUnsaved = false;
+        }
+        savedReports = reports.size();
+    }
+
+    @Override
+    public void rollBack() {
+        keys.undo();
+        FEEDS.forEach(changes::take);
+        reports.subList(savedReports, reports.size()).clear();
+    }
+
+    @Override
+    public List<SlotBytes> writes() {
+        savepoint();
+        List<SlotBytes> commands = new ArrayList<>();
+        Map<Integer, RowWrites> bySlot = new LinkedHashMap<>();
+        Function<Integer, RowWrites> begin =
+                slot -> new RowWrites(slot, command -> commands.add(new SlotBytes(slot, command)));
+        for (Report report : reports) {
+            bySlot.computeIfAbsent(report.slot(), begin).report(report.feed(), report.change());
+        }
+        copy.changes()
+                .forEach((row, value) -> {
+                    if (Rows.shardOf(row) >= 0) {
+                        bySlot.computeIfAbsent(stored.slotOf(row), begin)
+                                .row(row, value.orElse(null));
+                    }
+                });
+        bySlot.values().forEach(RowWrites::flush);
+        return commands;
+    }
+
+    @Override
+    public boolean hasExpired(Bytes key) {
+        return !isChanged(key) && !stored.header(key).isLive();
+    }
+
+    private boolean isChanged(Bytes key) {
+        return copy.changes().containsKey(FetchedRows.ROWS.data(key));
+    }
+
+    @Override
+    public @Nullable Bytes header(Bytes key) {
+        Optional<Bytes> change = copy.changes().get(FetchedRows.ROWS.data(key));
+        Bytes row = change == null ? stored.header(key).row() : change.orElse(Bytes.EMPTY);
+        return row.isEmpty() ? null : row;
+    }
+
+    @Override
+    public long version(Bytes key) {
+        return isChanged(key) ? 0 : stored.header(key).version();
+    }
+
+    @Override
+    public void use(List<Bytes> used) {
+        SlotSet slots = StepKeys.slotsOf(used);
+        usedOtherSlots |= !named.containsAll(slots);
+        stored.fetch(
+                used.stream()
+                        .filter(key -> !stored.has(key))
+                        .distinct()
+                        .map(key -> KeyRead.of(key, KeyRead.share(used.size()), List.of()))
+                        .toList());
+    }
+
+    /// The highest bit separates these stamps from those of log entries. The time lies between the
+    /// slot's lock and its release, so no other transaction has it for this slot.
+    @Override
+    public long newStamps(Bytes key, int count) {
+        int slot = StepKeys.slotOf(key);
+        if (stampMicros <= access.stampOf(slot) || usedStamps + count > STAMPS) {
+            stampMicros = access.nextMicros();
+            usedStamps = 0;
+        }
+        long stamp =
+                Long.MIN_VALUE
+                        + (stampMicros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * STAMPS
+                        + usedStamps;
+        usedStamps += count;
+        stored.addCollection(slot, stamp, count, /* isStored= */ false);
+        return stamp;
+    }
+
+    @Override
+    public Stage stage(Bytes key) {
+        if (staging == null) {
+            needsStaging = true;
+            throw new LimitExceeded("ERR this command needs locks of its own");
+        }
+        int slot = StepKeys.slotOf(key);
+        Stage stage = staging.begin(slot);
+        stored.addCollection(slot, stage.stamp(), 2, /* isStored= */ true);
+        return stage;
+    }
+}

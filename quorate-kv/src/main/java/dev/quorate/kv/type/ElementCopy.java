@@ -1,0 +1,113 @@
+package dev.quorate.kv.type;
+
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.HeldKeys;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Copies the elements of a key, for `COPY` and for `RENAME` between slots.
+final class ElementCopy {
+
+    private static final int ROW_BYTES = 32;
+
+    private record Element(Bytes name, Bytes value) {}
+
+    private final Keyspace keys;
+    private final Bytes from;
+    private final Cell cell;
+
+    /// Size from which on a transaction writes the elements ahead of its commit.
+    private final long largeBytes;
+
+    private final Set<Long> streamGroups = new HashSet<>();
+
+    ElementCopy(Invocation call, Bytes from, Cell cell) {
+        this.keys = call.keys();
+        this.largeBytes = call.valueBytesMax() / 2;
+        this.from = from;
+        this.cell = cell;
+    }
+
+    /// Writes the elements for another key, and returns the value to which that must be set.
+    Cell under(Bytes to, long now) {
+        if (!cell.isCollection()) {
+            return cell;
+        }
+        HeldKeys held = keys.held();
+        if (held != null && isLarge()) {
+            return staged(held.stage(to));
+        }
+        boolean isSorted = cell.kind() == Cell.SORTED_SET;
+        Cell target = cell.withStamp(keys.newStamps(to, now, isSorted ? 2 : 1));
+        // reads all, which may be too much, before it writes
+        List<Element> found = elements(cell);
+        List<Element> byScore = isSorted ? elements(cell.byScore()) : List.of();
+        found.forEach(one -> keys.putField(to, target, one.name(), one.value()));
+        byScore.forEach(one -> keys.putField(to, target.byScore(), one.name(), one.value()));
+        return target;
+    }
+
+    private boolean isLarge() {
+        if (cell.fields() * ROW_BYTES > largeBytes) {
+            return true;
+        }
+        long[] bytes = {0};
+        keys.visitAllFields(
+                from,
+                cell,
+                (name, value) -> {
+                    bytes[0] += (long) ROW_BYTES + name.length() + value.length();
+                    return bytes[0] <= largeBytes;
+                });
+        return bytes[0] > largeBytes;
+    }
+
+    private Cell staged(HeldKeys.Stage stage) {
+        for (Cell part :
+                cell.kind() == Cell.SORTED_SET ? List.of(cell, cell.byScore()) : List.of(cell)) {
+            long stamp = stage.stamp() + (part.stamp() - cell.stamp());
+            keys.visitAllFields(
+                    from,
+                    part,
+                    (name, value) -> {
+                        if (isInUse(name, value)) {
+                            stage.add(stamp, name, value);
+                        }
+                        return true;
+                    });
+        }
+        stage.finish();
+        return cell.withStamp(stage.stamp());
+    }
+
+    private List<Element> elements(Cell part) {
+        List<Element> found = new ArrayList<>();
+        Elements.Collected size = new Elements.Collected();
+        keys.visitFields(
+                from,
+                part,
+                Bytes.EMPTY,
+                (name, value) -> {
+                    if (isInUse(name, value)) {
+                        found.add(new Element(name, value));
+                    }
+                    return size.addMoved(name, value);
+                });
+        return found;
+    }
+
+    /// Removed groups of a stream leave rows that are swept later. The groups sort before these.
+    private boolean isInUse(Bytes name, Bytes value) {
+        if (cell.kind() != Cell.STREAM) {
+            return true;
+        }
+        streamGroups.add(StreamRows.numberOfGroup(name, value));
+        long group = StreamRows.groupOfPart(name);
+        return group < 0 || streamGroups.contains(group);
+    }
+}

@@ -1,0 +1,274 @@
+package dev.quorate.kv.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.server.Client;
+import dev.quorate.kv.server.FakeCluster;
+import dev.quorate.kv.server.FakeRun;
+import dev.quorate.kv.server.RunningServer;
+import dev.quorate.kv.state.TestMachine;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests on the plain port whose keys are in several slots.
+class KeyTransactionsTest {
+    private static final String MOVE =
+            "redis.call('incr',KEYS[1]);return(redis.call('incr',ARGV[1]))";
+
+    @RegisterExtension
+    private final RunningServer running =
+            new RunningServer(ListenerRole.PLAIN, ListenerRole.CLUSTER);
+
+    private final FakeCluster cluster = running.cluster();
+    private final Client client = running.connect(ListenerRole.PLAIN);
+    private final Client other = running.connect(ListenerRole.PLAIN);
+
+    /// Sends commands in one packet, and returns the last reply.
+    private String last(String... lines) throws IOException {
+        client.raw(
+                Stream.of(lines)
+                        .map(line -> Client.encode(line.split(" ", -1)))
+                        .collect(Collectors.joining()));
+        for (int i = 1; i < lines.length; i++) {
+            client.read();
+        }
+        return client.read();
+    }
+
+    private static String numbered(String form, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> form.replace("#", "" + i))
+                .collect(Collectors.joining());
+    }
+
+    private FakeRun lastRun() {
+        return cluster.takeRuns().getLast();
+    }
+
+    @Test
+    void aTransferNeedsOnlyTheValuesThatComeWithItsLocks() throws IOException {
+        last("SET a 10", "HSET h" + numbered(" f# #", 100));
+        assertThat(last("MULTI", "DECRBY a 3", "INCRBY b 3", "HINCRBY h f50 3", "LPOP a", "EXEC"))
+                .startsWith("[:7, :3, :53, -WRONGTYPE");
+        assertThat(lastRun().roundTrips).isZero();
+        assertThat(last("MGET a b")).isEqualTo("[7, 3]");
+    }
+
+    @Test
+    void keysOfOneSlotNeedNoLocks() throws IOException {
+        assertThat(
+                        last(
+                                "WATCH {t}a",
+                                "MULTI",
+                                "MSET {t}a 1 {t}b 2",
+                                "EVAL return(7) 0",
+                                "PUBLISH c m",
+                                "EXEC"))
+                .isEqualTo("[+OK, :7, :0]");
+        assertThat(last("EVAL " + MOVE + " 1 {t}a {t}b")).isEqualTo(":3");
+        assertThat(cluster.takeRuns()).isEmpty();
+    }
+
+    @Test
+    void largeCollectionsAreFetchedAsFarAsTheyAreUsed() throws IOException {
+        last("RPUSH a" + numbered(" #", 5_000), "SADD s" + numbered(" #", 5_000), "COPY s t");
+        assertThat(last("LMOVE a b RIGHT LEFT")).isEqualTo("4999");
+        FakeRun move = lastRun();
+        assertThat(move.roundTrips).isZero();
+        assertThat(move.readBytes + move.committedBytes).isLessThan(1_000);
+        assertThat(last("LMPOP 2 a b RIGHT COUNT 4000"))
+                .startsWith("[a, [4998, 4997")
+                .endsWith("1000, 999]]");
+        assertThat(lastRun().roundTrips).isLessThan(50);
+        assertThat(last("SINTERCARD 2 s t")).isEqualTo(":5000");
+        assertThat(lastRun().roundTrips).isLessThan(60);
+    }
+
+    @Test
+    void longStringsAreFetchedTogetherAndOnlyIfNeeded() throws IOException {
+        last("MSET" + numbered(" k# " + "x".repeat(20_000), 10));
+        assertThat(last("MGET" + numbered(" k#", 10))).hasSize(200_020);
+        assertThat(lastRun().roundTrips).isOne();
+        assertThat(last("DEL" + numbered(" k#", 10))).isEqualTo(":10");
+        assertThat(lastRun().readBytes).isLessThan(1_000);
+    }
+
+    @Test
+    void aLargeRenameIsStagedAndLeavesNothingIfItFails() throws IOException {
+        last("ZADD a" + numbered(" # #" + "m".repeat(1_000), 1_000), "EXPIRE a 100", "SET b old");
+        int before = cluster.storedBytes();
+        cluster.failCommits(true);
+        assertThat(last("RENAME a b")).startsWith("-ERR the value was not copied");
+        assertThat(cluster.storedBytes()).isEqualTo(before);
+        cluster.failCommits(false);
+        assertThat(last("MULTI", "INCR n", "ZADD a -1 new", "RENAME a b", "ZPOPMIN b", "EXEC"))
+                .isEqualTo("[:1, :1, +OK, [new, -1]]");
+        assertThat(lastRun().committedBytes).isLessThan(1_000);
+        assertThat(last("ZCOUNT b 0 999") + last("TTL b") + last("EXISTS a"))
+                .isEqualTo(":1000:100:0");
+        last("DEL b n");
+        assertThat(cluster.storedBytes()).isLessThan(1_000);
+    }
+
+    @Test
+    void everyNewCollectionHasItsOwnElements() throws IOException {
+        last(("MULTI;" + numbered("SADD {t}# #;", 1_100) + "INCR a;EXEC").split(";", -1));
+        assertThat(last("SMEMBERS {t}1") + last("SMEMBERS {t}1099")).isEqualTo("[1][1099]");
+    }
+
+    @Test
+    void aLimitUndoesOnlyItsOwnTransaction() throws IOException {
+        last("MSET a 1 b 1", "MULTI", "INCR a", "SETBIT b 10000000 1", "EXEC", "MSETNX c 1 d 1");
+        assertThat(last("MGET a b c")).isEqualTo("[1, 1, 1]");
+    }
+
+    @Test
+    void aScriptWithUndeclaredKeysRunsOnceAndInItsPlace() throws IOException {
+        assertThat(last("SET b 5", "EVAL " + MOVE + " 1 a b", "GET b")).isEqualTo("6");
+        int before = cluster.submitted();
+        assertThat(last("EVAL " + MOVE + " 1 a b")).isEqualTo(":7");
+        assertThat(cluster.submitted()).as("no first try").isEqualTo(before + 1);
+        assertThat(last("EVAL_RO return(redis.call('get',ARGV[1])) 0 a")).isEqualTo("2");
+    }
+
+    @Test
+    void aKnownScriptThatLeavesItsSlotEndsItsBatch() throws IOException {
+        last("EVAL " + MOVE + " 1 a a");
+        assertThat(last("EVAL " + MOVE + " 1 a b", "INCRBY a 10")).isEqualTo(":13");
+    }
+
+    @Test
+    void aScriptCannotAskForASecondRun() throws IOException {
+        String error = running.connect(ListenerRole.CLUSTER).call("EVAL " + MOVE + " 1 a b");
+        assertThat(error).startsWith("-ERR Script attempted to access a key outside");
+        client.callWith(
+                "EVAL",
+                "redis.call('incr', KEYS[1]) return redis.error_reply(ARGV[1])",
+                "1",
+                "a",
+                error.substring(1));
+        assertThat(last("GET a")).isEqualTo("1");
+    }
+
+    @Test
+    void pipelinedTransactionsShareARun() throws IOException {
+        assertThat(last((numbered("MSET a # b# #;", 10) + "GET a").split(";", -1))).isEqualTo("9");
+        assertThat(cluster.takeRuns()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INCR a;DECR a",
+                "SET b 1;DEL b",
+                "MULTI;SET b 1;DEL b c;EXEC",
+                "MSET a 1 c 1",
+                "FLUSHALL;SET a 1"
+            })
+    void watchNoticesAChangeThatWasUndone(String changes) throws IOException {
+        assertThat(last("SET a 1", "WATCH a b", "SET {a}x 1", "MULTI", "INCR n", "EXEC"))
+                .isEqualTo("[:1]");
+        last("WATCH a b");
+        for (String change : changes.split(";", -1)) {
+            other.call(change);
+        }
+        cluster.reopen();
+        assertThat(last("MULTI", "INCR n", "EXEC")).isEqualTo("(none)");
+    }
+
+    @Test
+    void watchNoticesAnEarlierJobOfTheSameRun() {
+        TestMachine group = new TestMachine();
+        List<Bytes> key = List.of(Bytes.utf8("a"));
+        Reply version =
+                ((Reply.Sequence) group.write(new KvWrite.KeepVersions(key))).items().getFirst();
+        var watched = List.of(new KvWrite.Watched(key, ((Reply.Bulk) version).value()));
+        List<KvWrite.Step> steps =
+                List.of(
+                        new KvWrite.Step.Change(new KvWrite.Increment(key.getFirst(), 1)),
+                        new KvWrite.Step.Change(new KvWrite.Delete(key)));
+        SlotRequest exec =
+                SlotRequest.of(0, new KvWrite.Step.Change(new KvWrite.Transaction(watched, steps)));
+        var job =
+                new TransactionJob<StoreWorkspace, Reply>(
+                        TransactionJob.Mode.SHARED,
+                        0,
+                        exec.slots(),
+                        List.of(),
+                        StoreWorkspace::new,
+                        copy -> Objects.requireNonNull(copy.execute(exec, 0, 1)).reply(),
+                        Duration.ZERO);
+        assertThat(new FakeRun(_ -> group.machine, group::next).run(List.of(job, job), false))
+                .containsExactly(
+                        Reply.list(new Reply.Int(1), new Reply.Int(1)), new Reply.NoSequence());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "BRPOP a b 0|3|RPUSH b x|[b, x]",
+                "BRPOP a b 0|3|MULTI;RPUSH b y;RPUSH a x;EXEC|[a, x]",
+                "BRPOP a b 0|3|SET a 1;RPUSH b x|[b, x]",
+                "BLMOVE a b LEFT LEFT 0|2|RPUSH a x|x",
+                "BZMPOP 0 2 a b MIN|3|ZADD b 1 x|[b, [[x, 1]]]",
+                "XREAD BLOCK 0 STREAMS s t $ $|4|XADD t 1-1 f v|[[t, [[1-1, [f, v]]]]]",
+                "XREADGROUP GROUP g c BLOCK 0 STREAMS s t > >|3|XADD t 1-1 f v|[[t, [[1-1, [f,"
+                    + " v]]]]]"
+            })
+    void aBlockingCommandWaitsOnAllSlots(String command, int requests, String writes, String reply)
+            throws IOException {
+        last("XGROUP CREATE s g 0 MKSTREAM", "XGROUP CREATE t g 0 MKSTREAM");
+        int before = cluster.submitted();
+        client.send(command);
+        await().pollInterval(Duration.ofMillis(2))
+                .until(() -> cluster.submitted() >= before + requests);
+        for (String write : writes.split(";", -1)) {
+            other.call(write);
+        }
+        assertThat(client.read()).isEqualTo(reply);
+    }
+
+    @Test
+    void eventsAndMessagesAreCommitted() throws IOException {
+        last("SET a 1", "CONFIG SET notify-keyspace-events KA");
+        other.call("PSUBSCRIBE *");
+        last("MULTI", "RENAME a b", "PUBLISH c m", "EXEC");
+        assertThat(List.of(other.read(), other.read(), other.read()))
+                .containsExactlyInAnyOrder(
+                        "[pmessage, *, __keyspace@0__:a, rename_from]",
+                        "[pmessage, *, __keyspace@0__:b, rename_to]",
+                        "[pmessage, *, c, m]");
+    }
+
+    @Test
+    void sortReadsOtherKeysOnlyForUsersWhoMayReadAll() throws IOException {
+        String script = "EVAL return(redis.call('sort','l','get','w*')) 1 l";
+        last("RPUSH l 1 2", "MSET w1 9 w2 3", "HSET h1 f x");
+        assertThat(last("SORT l BY w* GET # GET h*->f")).isEqualTo("[2, (nil), 1, x]");
+        assertThat(last(script)).isEqualTo("[9, 3]");
+        last("ACL SETUSER u on nopass ~l +@all", "AUTH u x");
+        assertThat(
+                        List.of(
+                                last("SORT_RO l BY w*"),
+                                last(script),
+                                last("MULTI", "SORT l GET w*", "EXEC")))
+                .allMatch(reply -> reply.contains("insufficient ACL permissions"));
+    }
+}

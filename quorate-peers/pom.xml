@@ -15,6 +15,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <aeron.version>1.49.3</aeron.version>
     <grpc.version>1.70.0</grpc.version>
+    <ignite.version>3.1.0</ignite.version>
     <jetcd.version>0.8.5</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>
@@ -53,6 +54,11 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
       <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ignite</groupId>
+      <artifactId>ignite-client</artifactId>
+      <version>${ignite.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

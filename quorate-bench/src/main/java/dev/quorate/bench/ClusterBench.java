@@ -39,9 +39,13 @@ abstract class ClusterBench implements Callable<Integer> {
         check();
         Files.createDirectories(directory);
         Path home = Files.createTempDirectory(directory, "cluster-");
-        try (DevProcess dev =
-                DevProcess.start(home, READY, "--fresh", "--groups", Integer.toString(groups))) {
-            measure(dev.ready().nodes());
+        try {
+            try (DevProcess dev =
+                    DevProcess.start(
+                            home, READY, "--fresh", "--groups", Integer.toString(groups))) {
+                measure(dev.ready().nodes());
+            }
+            measureOthers(home);
         } finally {
             FileTree.delete(home);
         }
@@ -54,6 +58,11 @@ abstract class ClusterBench implements Callable<Integer> {
     abstract void check();
 
     abstract void measure(List<ReadyFile.Node> nodes) throws IOException;
+
+    /// Runs when the cluster has stopped.
+    ///
+    /// @param home for the data of other systems
+    void measureOthers(Path home) throws IOException {}
 
     final int groups() {
         return groups;

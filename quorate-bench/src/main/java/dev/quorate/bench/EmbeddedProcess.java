@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,17 @@ final class EmbeddedProcess implements Subject {
     private static final int MEMBERS = 3;
 
     private final String system;
+    private final Duration warmUp;
 
     /// @param figures the words of the line that ended the load
-    private record Result(int clients, List<String> figures, UsageMeter meter) {}
+    private record Result(String operation, int clients, List<String> figures, UsageMeter meter) {}
 
     EmbeddedProcess(String system) {
+        this(system, LoadPlan.FIRST_WARM_UP);
+    }
+
+    EmbeddedProcess(String system, Duration warmUp) {
+        this.warmUp = warmUp;
         this.system = system;
     }
 
@@ -54,13 +61,15 @@ final class EmbeddedProcess implements Subject {
             await("ready", output, errors);
             double startSeconds = (System.nanoTime() - start) / 1e9;
             List<Result> results = new ArrayList<>();
-            for (int clients : plan.outstanding()) {
-                UsageMeter meter = new UsageMeter(List.of(process.pid()));
-                await("begin", output, errors);
-                meter.begin();
-                List<String> figures = List.of(await("end", output, errors).split(" ", -1));
-                meter.end();
-                results.add(new Result(clients, figures, meter));
+            for (String operation : plan.operations()) {
+                for (int clients : plan.outstanding()) {
+                    UsageMeter meter = new UsageMeter(List.of(process.pid()));
+                    await("begin", output, errors);
+                    meter.begin();
+                    List<String> figures = List.of(await("end", output, errors).split(" ", -1));
+                    meter.end();
+                    results.add(new Result(operation, clients, figures, meter));
+                }
             }
             double idle = results.getLast().meter().idleCpuPercent() / MEMBERS;
             return results.stream()
@@ -78,7 +87,7 @@ final class EmbeddedProcess implements Subject {
         return new Measurement(
                 system,
                 groups,
-                plan.operations().getFirst(),
+                result.operation(),
                 result.clients(),
                 plan.valueBytes(),
                 Double.parseDouble(figures.get(1)),
@@ -124,9 +133,10 @@ final class EmbeddedProcess implements Subject {
         command.add(home.toString());
         command.add(Integer.toString(groups));
         command.add(Integer.toString(plan.valueBytes()));
-        command.add(Long.toString(LoadPlan.FIRST_WARM_UP.toSeconds()));
+        command.add(Long.toString(warmUp.toSeconds()));
         command.add(Integer.toString(plan.seconds()));
         command.add(String.join(",", plan.outstanding().stream().map(String::valueOf).toList()));
+        command.add(String.join(",", plan.operations()));
         return command;
     }
 }

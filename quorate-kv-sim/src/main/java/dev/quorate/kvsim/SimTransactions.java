@@ -66,6 +66,12 @@ final class SimTransactions extends SimProgram {
 
     private static String leftover(ClusterRest rest) {
         for (GroupInfo group : rest.view().routing().groups()) {
+            // a machine may have lost its unflushed state just now, which its node does not know
+            // yet
+            if (rest.machines(group.id()).stream().map(StoredMachine::stateHash).distinct().count()
+                    > 1) {
+                return "the replicas of " + group.id() + " differ";
+            }
             for (StoredMachine machine : rest.machines(group.id())) {
                 List<LockEvent> left = new LockTable(machine.remembered()).asEvents();
                 if (!left.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/// Keeps a constant number of writes in progress, spread evenly over all groups.
+/// Keeps a constant number of requests in progress, spread evenly over all groups.
 final class ClosedLoop {
     /// With one thread, a system that works in the caller's thread would be limited by it.
     private static final int THREADS = 8;
@@ -19,6 +19,7 @@ final class ClosedLoop {
     private static final int DRAIN_SECONDS = 10;
 
     private final PeerSystem system;
+    private final PeerLoad load;
     private final int groups;
     private final int outstanding;
     private final byte[] payload;
@@ -32,8 +33,9 @@ final class ClosedLoop {
     /// @param latency in nanoseconds, of the successful writes
     record Result(Histogram latency, long errors, double seconds) {}
 
-    ClosedLoop(PeerSystem system, int groups, int outstanding, int payloadBytes) {
+    ClosedLoop(PeerSystem system, PeerLoad load, int groups, int outstanding, int payloadBytes) {
         this.system = system;
+        this.load = load;
         this.groups = groups;
         this.outstanding = outstanding;
         payload = new byte[payloadBytes];
@@ -78,7 +80,8 @@ final class ClosedLoop {
     private void write() {
         int group = Math.floorMod(next.getAndIncrement(), groups);
         long start = System.nanoTime();
-        system.write(
+        load.start(
+                system,
                 group,
                 payload,
                 error -> {

@@ -27,7 +27,9 @@ public final class EmbeddedRun {
         JRAFT,
         RATIS,
         AERON,
-        ETCD;
+        ETCD,
+        SERVICES,
+        IGNITE;
 
         /// Starts the system and waits until every group has a leader.
         PeerSystem start(Setup setup) throws IOException {
@@ -37,6 +39,8 @@ public final class EmbeddedRun {
                 case JRAFT -> JraftSystem.start(setup);
                 case RATIS -> RatisSystem.start(setup);
                 case AERON -> AeronSystem.start(setup);
+                case SERVICES -> new ServiceBank(setup);
+                case IGNITE -> new IgniteSystem(setup);
                 case ETCD -> EtcdSystem.start(setup);
             };
         }
@@ -50,9 +54,12 @@ public final class EmbeddedRun {
     private EmbeddedRun() {}
 
     /// Arguments: system, directory, number of groups, bytes of a payload, seconds of the first
-    /// warm-up, seconds of each measurement, and numbers of writes in progress, with commas.
+    /// warm-up, seconds of each measurement, and with commas the numbers of requests in progress
+    /// and the [PeerLoad]s.
     public static void main(String[] args) throws IOException, InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(EmbeddedRun::killChildren));
         int groups = Integer.parseInt(args[2]);
+        List<PeerLoad> kinds = Stream.of(args[7].split(",", -1)).map(PeerLoad::named).toList();
         int payloadBytes = Integer.parseInt(args[3]);
         Duration measured = Duration.ofSeconds(Long.parseLong(args[5]));
         List<Integer> loads = Stream.of(args[6].split(",", -1)).map(Integer::valueOf).toList();
@@ -61,20 +68,30 @@ public final class EmbeddedRun {
                         .start(new Setup(Path.of(args[1]), groups));
         say("ready");
         int most = loads.stream().mapToInt(Integer::intValue).max().orElse(1);
-        new ClosedLoop(system, groups, most, payloadBytes)
+        new ClosedLoop(system, kinds.getFirst(), groups, most, payloadBytes)
                 .run(Duration.ofSeconds(Long.parseLong(args[4])), Duration.ZERO, () -> {});
-        for (int outstanding : loads) {
-            ClosedLoop.Result result =
-                    new ClosedLoop(system, groups, outstanding, payloadBytes)
-                            .run(WARM_UP, measured, () -> say("begin"));
-            say(line(result));
+        for (PeerLoad kind : kinds) {
+            for (int outstanding : loads) {
+                ClosedLoop.Result result =
+                        new ClosedLoop(system, kind, groups, outstanding, payloadBytes)
+                                .run(WARM_UP, measured, () -> say("begin"));
+                say(line(result));
+            }
         }
         while (System.in.read() >= 0) {
             // idle until the other process has measured it
         }
         // some systems take minutes to close many groups
-        ProcessHandle.current().children().forEach(ProcessHandle::destroy);
+        killChildren();
         Runtime.getRuntime().halt(0);
+    }
+
+    private static void killChildren() {
+        ProcessHandle.current()
+                .children()
+                .filter(ProcessHandle::destroyForcibly)
+                .toList()
+                .forEach(child -> child.onExit().join());
     }
 
     private static String line(ClosedLoop.Result result) {

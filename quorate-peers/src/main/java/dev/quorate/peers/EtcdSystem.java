@@ -4,9 +4,16 @@ import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -20,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd: three processes of the `etcd` program without encryption, and one group.
-final class EtcdSystem implements PeerSystem {
+final class EtcdSystem implements Bank {
     private static final int KEYS = 4096;
     private static final int CHANNELS = 8;
 
@@ -105,6 +112,54 @@ final class EtcdSystem implements PeerSystem {
                     }
                 },
                 MoreExecutors.directExecutor());
+    }
+
+    /// Reads both accounts, and writes them if their revisions are unchanged. A conflict returns
+    /// the new values, which saves a read.
+    @Override
+    public void transfer(int from, int to) {
+        KVGrpc.KVBlockingStub stub =
+                KVGrpc.newBlockingStub(
+                        channels.get(Math.floorMod(next.getAndIncrement(), CHANNELS)));
+        List<ByteString> keys = List.of(key(KEYS + from), key(KEYS + to));
+        List<RequestOp> reads =
+                keys.stream()
+                        .map(key ->
+                                RequestOp.newBuilder()
+                                        .setRequestRange(RangeRequest.newBuilder().setKey(key))
+                                        .build())
+                        .toList();
+        TxnResponse last = stub.txn(TxnRequest.newBuilder().addAllSuccess(reads).build());
+        do {
+            TxnRequest.Builder request = TxnRequest.newBuilder().addAllFailure(reads);
+            for (int i = 0; i < keys.size(); i++) {
+                RangeResponse found = last.getResponses(i).getResponseRange();
+                KeyValue account =
+                        found.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : found.getKvs(0);
+                long balance =
+                        account.getValue().isEmpty()
+                                ? 0
+                                : Long.parseLong(account.getValue().toStringUtf8());
+                request.addCompare(
+                        Compare.newBuilder()
+                                .setKey(keys.get(i))
+                                .setTarget(Compare.CompareTarget.MOD)
+                                .setModRevision(account.getModRevision()));
+                request.addSuccess(
+                        RequestOp.newBuilder()
+                                .setRequestPut(
+                                        PutRequest.newBuilder()
+                                                .setKey(keys.get(i))
+                                                .setValue(
+                                                        ByteString.copyFromUtf8(
+                                                                Long.toString(
+                                                                        balance
+                                                                                + (i == 0
+                                                                                        ? -1
+                                                                                        : 1))))));
+            }
+            last = stub.txn(request.build());
+        } while (!last.getSucceeded());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.peers;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Quorate;
@@ -82,6 +83,10 @@ final class QuorateSystem implements PeerSystem {
     }
 
     static PeerSystem start(Setup setup) throws IOException {
+        return start(setup, _ -> new NoState());
+    }
+
+    static QuorateSystem start(Setup setup, StateMachineFactory machines) throws IOException {
         QuorateSystem system = new QuorateSystem(setup.groups());
         List<Founders.Founder> founders = new ArrayList<>();
         for (int port : Setup.freePorts(Setup.MEMBERS)) {
@@ -96,13 +101,16 @@ final class QuorateSystem implements PeerSystem {
                         Setup.MEMBERS,
                         setup.directory().resolve("authority")));
         for (Founders.Founder founder : founders) {
-            system.nodes.add(
-                    Quorate.start(QuorateConfig.load(founder.directory()), _ -> new NoState()));
+            system.nodes.add(Quorate.start(QuorateConfig.load(founder.directory()), machines));
         }
         Setup.await(
                 "electing leaders",
                 () -> IntStream.range(0, setup.groups()).allMatch(system::findLeader));
         return system;
+    }
+
+    List<Quorate> nodes() {
+        return nodes;
     }
 
     private boolean findLeader(int group) {

@@ -21,9 +21,11 @@ class EmbeddedRunTest {
         everySystemAcknowledgesWrites(EmbeddedRun.Kind.QUORATE);
     }
 
-    /// Without etcd, whose program is no library.
+    /// Without etcd and Ignite, whose programs are no libraries.
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ETCD")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"ETCD", "IGNITE"})
     @Tag("full")
     void everySystemAcknowledgesWrites(EmbeddedRun.Kind kind) throws Exception {
         int groups = kind.hasOneGroup() ? 1 : 2;
@@ -32,8 +34,14 @@ class EmbeddedRunTest {
             for (int i = 0; i < 20; i++) {
                 CompletableFuture<String> write = new CompletableFuture<>();
                 writes.add(write);
-                system.write(
-                        i % groups, new byte[128], error -> write.complete(String.valueOf(error)));
+                (system instanceof Bank
+                                ? PeerLoad.values()[i % PeerLoad.values().length]
+                                : PeerLoad.WRITE)
+                        .start(
+                                system,
+                                i % groups,
+                                new byte[128],
+                                error -> write.complete(String.valueOf(error)));
             }
             for (CompletableFuture<String> write : writes) {
                 assertThat(write.get(1, TimeUnit.MINUTES)).isEqualTo("null");

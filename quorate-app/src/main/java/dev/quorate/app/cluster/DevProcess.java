@@ -34,11 +34,18 @@ public final class DevProcess implements AutoCloseable {
     /// @throws CommandFailure if it is not ready in time; the message contains its output
     public static DevProcess start(Path directory, Duration limit, String... options)
             throws IOException {
+        return start(JavaCommand.of("dev"), directory, limit, options);
+    }
+
+    /// The same with the command `quorate dev` of another build.
+    public static DevProcess start(
+            List<String> program, Path directory, Duration limit, String... options)
+            throws IOException {
         Path home = directory.toAbsolutePath().normalize();
         Files.createDirectories(home);
         Path readyFile = home.resolve("ready.json");
         Files.deleteIfExists(readyFile);
-        List<String> command = new ArrayList<>(JavaCommand.of("dev"));
+        List<String> command = new ArrayList<>(program);
         command.addAll(List.of("--dir", home.toString(), "--ready-file", readyFile.toString()));
         command.addAll(List.of("--redis-port", "0", "--admin-port", "0"));
         command.addAll(List.of(options));

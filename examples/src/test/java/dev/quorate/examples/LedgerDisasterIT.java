@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.metadata.Founding;
 import dev.quorate.node.Founders;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -15,6 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +59,9 @@ class LedgerDisasterIT {
         assertThat(quorate(0, "backup", backups, "--dir", survivor))
                 .doesNotContain("the one before");
 
-        first.execute("open later bob 7");
+        first.execute("open later bob 5");
+        first.execute("open other eve 2");
+        first.execute("transfer other eve later bob 2");
         assertThat(first.execute("invoice")).isEqualTo("2");
         await().atMost(LIMIT)
                 .until(() -> {
@@ -86,6 +97,70 @@ class LedgerDisasterIT {
         assertThat(Long.parseLong(first.execute("invoice"))).isGreaterThan(2);
     }
 
+    @Test
+    void theTotalHoldsInEverySnapshotOfFiveNodesWhileACoordinatorIsKilledAndABookMoves()
+            throws Exception {
+        ExampleProcess auditor = found("five", 5, 4);
+        for (int book = 0; book < BOOKS; book++) {
+            auditor.execute("open book" + book + " ada 1000");
+        }
+        AtomicInteger transfers = new AtomicInteger();
+        try (ExecutorService clients = Executors.newCachedThreadPool()) {
+            try {
+                processes.stream()
+                        .skip(2)
+                        .forEach(node -> clients.execute(() -> transfer(node, transfers)));
+                audit(auditor, () -> transfers.get() > 30);
+                processes.getLast().kill();
+                VShardId vshard = KeySlot.vshardOf(Bytes.utf8("book0").toByteArray());
+                long target = Founding.groupOf(vshard, 4).value() % 4 + 1;
+                Future<String> move =
+                        clients.submit(() ->
+                                quorate(
+                                        0,
+                                        "groups",
+                                        "move",
+                                        vshard.value(),
+                                        "--to",
+                                        target,
+                                        "--wait",
+                                        "--dir",
+                                        directory.resolve("five/node-1")));
+                int enough = transfers.get() + 30;
+                audit(auditor, () -> move.isDone() && transfers.get() > enough);
+                move.get();
+            } finally {
+                stop();
+            }
+        }
+    }
+
+    private static void audit(ExampleProcess node, BooleanSupplier isDone) {
+        await().atMost(LIMIT.multipliedBy(3))
+                .until(() -> {
+                    assertThat(node.execute("total")).isEqualTo(Integer.toString(1000 * BOOKS));
+                    return isDone.getAsBoolean();
+                });
+    }
+
+    private static void transfer(ExampleProcess node, AtomicInteger transfers) {
+        Random random = new Random();
+        try {
+            while (true) {
+                String reply =
+                        node.executeOnce(
+                                "transfer book%d ada book%d ada %d"
+                                        .formatted(
+                                                random.nextInt(BOOKS),
+                                                random.nextInt(BOOKS),
+                                                random.nextInt(99)));
+                transfers.addAndGet(reply.startsWith("{") ? 1 : 0);
+            }
+        } catch (IOException _) {
+            // the node was killed
+        }
+    }
+
     private static void assertHasBooksAndDefinitions(ExampleProcess node, long token)
             throws IOException {
         for (int book = 0; book < BOOKS; book++) {
@@ -116,7 +191,8 @@ class LedgerDisasterIT {
                             Map.of("journal.segment", "16MiB", "raft.keep-entries", "2")));
             nodes.add(new ExampleProcess(OperatedLedger.class, home, n));
         }
-        Founders.prepare(new Founders.Plan(founders, groups, size, home.resolve("ca")));
+        Founders.prepare(
+                new Founders.Plan(founders, groups, Math.min(size, 3), home.resolve("ca")));
         processes.addAll(nodes);
         ExampleProcess.startAll(nodes);
         assertThat(nodes.getFirst().executeOnce("admin " + adminPort)).startsWith("http://");

@@ -72,7 +72,7 @@ class BankIT {
         for (int i = 0; i < 2; i++) {
             int vshard = KeySlot.vshardOf(Bytes.utf8("bank" + i).toByteArray()).value();
             int target = (int) Founding.groupOf(new VShardId(vshard), 4).value() % 4 + 1;
-            fleet.run(2, "groups", "move", "" + vshard, "--to", "" + target).expect(0);
+            fleet.run(2, "groups", "move", "" + vshard, "--to", "" + target, "--wait").expect(0);
         }
         fleet.kill(5);
         bank.awaitMore(10);

@@ -93,7 +93,7 @@ abstract class SimProgram implements SimApplication {
         StoreProcess process = processes.get(node);
         if (process != null) {
             process.node.accept(effect);
-            if (effect instanceof NodeEffect.Reply) {
+            if (effect instanceof NodeEffect.Reply || effect instanceof NodeEffect.Transact) {
                 process.after(0, () -> {});
             } else if (effect instanceof NodeEffect.Apply apply) {
                 lateSteps.applying(apply.entries());

@@ -379,7 +379,7 @@ public final class NodeCore {
 
     // ---- requests ------------------------------------------------------------------------------
 
-    private void received(NodeId from, PeerMessage message) {
+    private void received(NodeId from, PeerMessage message) { transactions.heard(from);
         switch (message) {
             case PeerMessage.Raft envelope -> {
                 GroupReplica group = registry.find(envelope.group());

@@ -22,6 +22,7 @@ import dev.quorate.wire.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class NodeTransactions implements TransactionPort {
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final LinkedHashSet<GroupLocks> changed = new LinkedHashSet<>();
     private final Set<GroupLocks> watched = new LinkedHashSet<>();
-    private TransactionLimits limits = TransactionLimits.DEFAULT;
+    private final Map<NodeId, Long> heardNanos = new HashMap<>(); private TransactionLimits limits = TransactionLimits.DEFAULT;
     private long tickNanos;
 
     NodeTransactions(NodeConfig config, RandomGenerator random, Parts parts) {
@@ -116,7 +117,10 @@ final class NodeTransactions implements TransactionPort {
         locks.changed(change);
     }
 
-    void received(NodeId from, GrantMessage message) {
+    /// Any message has arrived.
+void heard(NodeId from) { if (!watched.isEmpty()) { heardNanos.put(from, nanos()); } }
+
+void received(NodeId from, GrantMessage message) {
         switch (message.kind()) {
             case YIELD, PROBE -> coordinator.received(from, message);
             case RUNNING, GONE -> {
@@ -218,7 +222,9 @@ final class NodeTransactions implements TransactionPort {
         return here == null || here.leader() != null;
     }
 
-    @Override
+    @Override public boolean hasHeard(NodeId node, long sinceNanos) { return node.equals(config.self()) || heardNanos.getOrDefault(node, sinceNanos) - sinceNanos > 0; }
+
+@Override
     public boolean isRemoved(GroupId group) {
         return parts.directory().wasRemoved(group);
     }

@@ -391,7 +391,11 @@ final class Requests {
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && request.group().equals(group)) {
                 reroutes.add(request);
-            }
+            } else if (request.stage() == Stage.FORWARDED && request.group().equals(group) && request.transaction() != null && !Objects.equals(request.forwardedTo(), leaderOf(group))) {
+// locks must not wait for the reply of a leader that has died
+request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
+retry(request);
+}
         });
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.transaction.TransactionEntry.Commit;
 import dev.quorate.transaction.TransactionEntry.Finish;
 import dev.quorate.transaction.TransactionEntry.Stage;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,14 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The grants that an attempt has requested and received, and the entries that write under them.
 final class AttemptGrants {
     /// The entries that commit a run.
     record Plan(List<Stage> stages, Commit commit) {}
 
-    // by the numbers of the requests; a number that was given up is never used again
-    private final TreeMap<Integer, SlotSet> requested = new TreeMap<>();
+    /// A request for a grant.
+record Asked(GroupId group, SlotSet slots) {}
+
+// by the numbers of the requests; a number that was given up is never used again
+    private final TreeMap<Integer, Asked> requested = new TreeMap<>();
     private final TreeMap<Integer, Held> held = new TreeMap<>();
     private final Map<Integer, Integer> stageCounts = new TreeMap<>();
     private final SlotIndex<Held> bySlot = new SlotIndex<>(Held::slots);
@@ -40,8 +45,7 @@ final class AttemptGrants {
     }
 
     /// Adds a request, and returns its number.
-    int request(SlotSet slots) {
-        requested.put(++lastNumber, slots);
+    int request(GroupId group, SlotSet slots) { requested.put(++lastNumber, new Asked(group, slots));
         covered = covered.union(slots);
         return lastNumber;
     }
@@ -69,7 +73,7 @@ final class AttemptGrants {
 
     /// Gives up a request, with all that was read under its grant (rule R27).
     void giveUp(int number) {
-        covered = covered.minus(Objects.requireNonNull(requested.remove(number)));
+        covered = covered.minus(Objects.requireNonNull(requested.remove(number)).slots());
         Held known = held.remove(number);
         if (known != null) {
             bySlot.remove(known);
@@ -86,7 +90,17 @@ final class AttemptGrants {
         return List.copyOf(held.tailMap(number, false).values());
     }
 
-    boolean hasStages() {
+    List<GrantId> ids() { return held.values().stream().map(Held::id).toList(); }
+
+/// A request to a group without a leader, while other grants are held; else null.
+@Nullable Asked withoutLeader(TransactionPort port) {
+for (Map.Entry<Integer, Asked> one : requested.entrySet()) {
+if (!held.isEmpty() && !held.containsKey(one.getKey()) && !port.hasLeader(one.getValue().group())) { return one.getValue(); }
+}
+return null;
+}
+
+boolean hasStages() {
         return !stageCounts.isEmpty();
     }
 

@@ -19,7 +19,7 @@ public record GrantMessage(Kind kind, GrantId grant) {
         YIELD,
         /// Do you still run the attempt?
         PROBE,
-        /// The coordinator does.
+        /// The coordinator does, or has just committed it.
         RUNNING,
         /// It does not.
         GONE

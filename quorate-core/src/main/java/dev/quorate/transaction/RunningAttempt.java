@@ -138,7 +138,7 @@ final class RunningAttempt {
                     Lock lock =
                             new Lock(
                                     attempt,
-                                    grants.request(slots),
+                                    grants.request(group, slots),
                                     slots,
                                     reads.stream().map(SlotBytes::content).toList());
                     port.propose(
@@ -394,15 +394,14 @@ final class RunningAttempt {
                 : ((Outcome.Unknown) failure).sentence();
     }
 
-    private void succeed() {
-        end(/* hasCommitted= */ true);
+    private void succeed() { end(grants.ids());
         coordinator.done(jobs, null);
     }
 
     /// Leaves the grants to their leaders. Only transactions without writes may run again (rule
     /// R31).
     private void endInDoubt(String why) {
-        end(/* hasCommitted= */ true);
+        end(/* named= */ null);
         for (PendingTransaction job : jobs) {
             if (job.writes()) {
                 coordinator.done(
@@ -422,7 +421,7 @@ final class RunningAttempt {
         if (jobs.size() > 1) {
             divide(refusal.sentence());
         } else {
-            end(/* hasCommitted= */ false);
+            abandon();
             coordinator.done(jobs, refusal);
         }
     }
@@ -439,7 +438,7 @@ final class RunningAttempt {
 
     /// Gives up an attempt that certainly has no effect.
     private void retryLater(String why) {
-        end(/* hasCommitted= */ false);
+        abandon();
         port.count(Event.RETRY, 1);
         long now = port.nanos();
         for (PendingTransaction job : jobs) {
@@ -449,21 +448,22 @@ final class RunningAttempt {
         }
     }
 
-    /// @param hasCommitted whether it has, or may have
-    private void end(boolean hasCommitted) {
+    private void abandon() { grants.ids().forEach(coordinator::release); end(List.of()); }
+
+private void end(@Nullable List<GrantId> named) {
         phase = Phase.ENDED;
         retry = null;
         discardRun();
-        if (!hasCommitted) {
-            grants.after(0).forEach(grant -> coordinator.release(grant.id()));
-        }
-        coordinator.ended(this, hasCommitted);
+        coordinator.ended(this, named);
     }
 
     /// Checks deadlines, and retries.
     void tick() {
         long now = port.nanos();
-        if (phase == Phase.COMMITTING) {
+        if (phase == Phase.LOCKING && grants.withoutLeader(port) instanceof AttemptGrants.Asked stuck) {
+coordinator.queue().stall(stuck.slots());
+retryLater("no leader is known for " + stuck.group());
+} else if (phase == Phase.COMMITTING) {
             if (now - endNanos >= port.limits().graceNanos()) {
                 endInDoubt(
                         port.ownerOf(attempt.home())
@@ -474,7 +474,7 @@ final class RunningAttempt {
             jobs.removeAll(late);
             coordinator.timedOut(late);
             if (jobs.isEmpty()) {
-                end(/* hasCommitted= */ false);
+                abandon();
             } else if (now - endNanos >= 0) {
                 retryLater(jobs.getFirst().obstacle);
             }

@@ -8,10 +8,12 @@ import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Coordinates the transactions of one node's clients. It stores nothing: after a crash the leaders
 /// of the groups end its attempts. Not thread-safe.
 public final class TransactionCoordinator {
-    private static final int GIVEN_UP_MAX = 4096;
+    private static final int ENDED_MAX = 4096;
 
     private final NodeId self;
     private final TransactionPort port;
@@ -30,9 +32,9 @@ public final class TransactionCoordinator {
     private final Map<Long, RunningAttempt> attempts = new LinkedHashMap<>();
     private final Map<Long, RunningAttempt> runs = new HashMap<>();
 
-    /// The last attempts that have ended without effect: their grants end without asking the home,
-    /// which may be down.
-    private final LinkedHashSet<Long> givenUp = new LinkedHashSet<>();
+    /// The last attempts whose outcome is known, with the grants that their commits name. Leaders need not ask the home about these, which may be down or overloaded.
+private final LinkedHashMap<Long, List<GrantId>> ended = new LinkedHashMap<>();
+private final Set<GrantId> releasing = new HashSet<>();
 
     private long lastRun;
     private long seenMicros;
@@ -92,13 +94,13 @@ public final class TransactionCoordinator {
     public void received(NodeId from, GrantMessage message) {
         GrantId grant = message.grant();
         RunningAttempt attempt = attempts.get(grant.attempt());
-        if (attempt == null ? givenUp.contains(grant.attempt()) : !attempt.mayUse(grant)) {
+        List<GrantId> named = ended.get(grant.attempt()); if (attempt == null ? named != null && !named.contains(grant) : !attempt.mayUse(grant)) {
             release(grant);
         } else if (message.kind() == GrantMessage.Kind.PROBE) {
             port.send(
                     from,
                     new GrantMessage(
-                            attempt == null ? GrantMessage.Kind.GONE : GrantMessage.Kind.RUNNING,
+                            attempt == null && named == null ? GrantMessage.Kind.GONE : GrantMessage.Kind.RUNNING,
                             grant));
         } else if (attempt != null) {
             attempt.askedToYield(grant);
@@ -169,7 +171,7 @@ public final class TransactionCoordinator {
 
     /// Ends a grant that no commit names. If that fails, its leader asks again.
     void release(GrantId grant) {
-        port.propose(grant.group(), new Finish(grant), port.limits().requestNanos(), _ -> {});
+        if (releasing.add(grant)) { port.propose(grant.group(), new Finish(grant), port.limits().requestNanos(), _ -> releasing.remove(grant)); }
     }
 
     long newRun(RunningAttempt attempt) {
@@ -182,20 +184,19 @@ public final class TransactionCoordinator {
         emit(new CoordinatorEffect.Discard(run));
     }
 
-    void ended(RunningAttempt attempt, boolean hasCommitted) {
+    /// @param named the grants that its commit has named; null if its outcome is unknown
+void ended(RunningAttempt attempt, @Nullable List<GrantId> named) {
         attempts.remove(attempt.id());
         queue.ended(attempt);
-        if (!hasCommitted && givenUp.add(attempt.id()) && givenUp.size() > GIVEN_UP_MAX) {
-            givenUp.removeFirst();
-        }
+        if (named != null) { ended.put(attempt.id(), named); } if (ended.size() > ENDED_MAX) { ended.pollFirstEntry(); }
     }
 
     void timedOut(List<PendingTransaction> late) {
         late.forEach(job -> done(List.of(job), job.timedOut()));
     }
 
-    void done(List<PendingTransaction> ended, @Nullable Outcome failure) {
-        List<Long> ids = ended.stream().map(PendingTransaction::id).toList();
+    void done(List<PendingTransaction> batch, @Nullable Outcome failure) {
+        List<Long> ids = batch.stream().map(PendingTransaction::id).toList();
         ids.forEach(jobs::remove);
         port.count(
                 failure == null

@@ -9,7 +9,7 @@ package dev.quorate.transaction;
 /// @param keptBytesMax open commits and staged writes of a group, beyond which it grants no write
 ///   lock
 /// @param probeNanos after which a leader asks the coordinator of a grant
-/// @param requestNanos shortest wait for a reply
+/// @param requestNanos shortest wait for a reply. It is long, because retries would add to an overload; a new leader gets the request at once
 /// @param graceNanos how long after its deadline an attempt may still learn its outcome
 public record TransactionLimits(
         int batchMax,
@@ -32,11 +32,11 @@ public record TransactionLimits(
                     64 << 20,
                     64 << 20,
                     100_000_000,
-                    500_000_000,
+                    2_000_000_000,
                     2_000_000_000);
 
     /// How long to wait for a reply after earlier requests took this long without success.
     long timeoutNanos(long spentNanos) {
-        return Math.clamp(spentNanos, requestNanos, 8 * requestNanos);
+        return Math.clamp(spentNanos, requestNanos, 4 * requestNanos);
     }
 }

@@ -25,7 +25,10 @@ public interface TransactionPort {
     /// Whether a leader of a group is known.
     boolean hasLeader(GroupId group);
 
-    /// Whether group 0 has removed a group.
+    /// Whether any message of a node has arrived since this time.
+boolean hasHeard(NodeId node, long sinceNanos);
+
+/// Whether group 0 has removed a group.
     boolean isRemoved(GroupId group);
 
     /// Why a command may not be in a log; null if it may.

@@ -59,7 +59,16 @@ class LeaderDutiesTest {
         assertThat(port.open()).containsExactly("Finish g2");
     }
 
-    @Test
+    @Test void aBusyCoordinatorGetsFewProbesAndNoAbort() {
+grant(0);
+GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
+port.hearsOthers = true;
+for (; port.nanos < 3 * SECOND; port.nanos += SECOND / 100) { monitor.tick(); }
+assertThat(port.open()).isEmpty();
+assertThat(port.messages).hasSizeBetween(2, 8);
+}
+
+@Test
     void aReadGrantEndsWhenItsTimeIsOverAndARequestWaits() {
         Grant grant = grant(250);
         GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);

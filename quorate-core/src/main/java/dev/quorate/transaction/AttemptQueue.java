@@ -25,7 +25,10 @@ final class AttemptQueue {
     private final TreeMap<Long, PendingTransaction> waiting = new TreeMap<>();
     private final SlotIndex<RunningAttempt> running = new SlotIndex<>(RunningAttempt::claim);
     private SlotSet stalled = SlotSet.NONE;
-    private boolean isChanged;
+
+    // the transactions before this one still wait, for these slots
+    private long unseen = Long.MAX_VALUE;
+    private WantedSlots blocked = new WantedSlots();
 
     /// Lets a new transaction join an attempt that is still locking, or else wait.
     void offer(PendingTransaction job) {
@@ -40,7 +43,7 @@ final class AttemptQueue {
 
     void add(PendingTransaction job) {
         waiting.put(job.id(), job);
-        isChanged = true;
+        unseen = waiting.lastKey() == job.id() ? Math.min(unseen, job.id()) : 0;
     }
 
     void started(RunningAttempt attempt) {
@@ -49,15 +52,21 @@ final class AttemptQueue {
 
     void ended(RunningAttempt attempt) {
         running.remove(attempt);
-        isChanged = true;
+        if (blocked.intersects(attempt.claim())) {
+            unseen = 0;
+        }
     }
 
     void stall(SlotSet slots) {
         stalled = stalled.union(slots);
+        unseen = 0;
     }
 
     void granted(SlotSet slots) {
-        stalled = stalled.minus(slots);
+        if (stalled.intersects(slots)) {
+            stalled = stalled.minus(slots);
+            unseen = 0;
+        }
     }
 
     SlotSet stalledAmong(SlotSet slots) {
@@ -74,21 +83,24 @@ final class AttemptQueue {
     /// Removes and returns the transactions whose deadline has passed.
     List<PendingTransaction> takeLate(long nowNanos) {
         List<PendingTransaction> late = new ArrayList<>();
-        isChanged |= waiting.values().removeIf(job -> job.isLate(nowNanos) && late.add(job));
+        if (waiting.values().removeIf(job -> job.isLate(nowNanos) && late.add(job))) {
+            unseen = 0;
+        }
         return late;
     }
 
     /// Removes and returns the batches that may start. No transaction overtakes an earlier one that
     /// shares a slot.
     List<Batch> takeBatches(int sizeMax) {
-        if (!isChanged) {
+        if (unseen == Long.MAX_VALUE) {
             return List.of();
         }
-        isChanged = false;
+        blocked = unseen == 0 ? new WantedSlots() : blocked;
+        Iterator<PendingTransaction> all = waiting.tailMap(unseen).values().iterator();
+        unseen = Long.MAX_VALUE;
         Set<Batch> batches = new LinkedHashSet<>();
         SlotIndex<Batch> bySlot = new SlotIndex<>(batch -> batch.claim);
-        SlotSet blocked = SlotSet.NONE;
-        for (Iterator<PendingTransaction> all = waiting.values().iterator(); all.hasNext(); ) {
+        while (all.hasNext()) {
             PendingTransaction job = all.next();
             SlotSet claim = claimOf(job);
             Set<Batch> overlapping =
@@ -96,7 +108,7 @@ final class AttemptQueue {
                             ? null
                             : new LinkedHashSet<>(bySlot.holders(claim));
             if (overlapping == null || !mayShare(job, overlapping, sizeMax)) {
-                blocked = blocked.union(claim);
+                blocked.add(claim);
                 continue;
             }
             all.remove();

@@ -148,14 +148,14 @@ public final class LockGate<T> {
                 List.copyOf(queue).forEach(request -> pass(request, listener));
             }
         }
-        SlotSet wanted = SlotSet.NONE;
+        WantedSlots wanted = new WantedSlots();
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
             if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
                 pass(waiter.request(), listener);
             } else {
-                wanted = wanted.union(need.slots());
+                wanted.add(need.slots());
             }
         }
     }

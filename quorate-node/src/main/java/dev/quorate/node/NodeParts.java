@@ -159,7 +159,7 @@ final class NodeParts {
                 new RequestGateway(
                         reactor, catalog.bootEpoch() << BOOT_EPOCH_SHIFT, health::whyClosed);
         port.open(gateway);
-        transactions = new JobRunner(gateway, view, mailbox::post);
+        transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
         membership = new Membership(port, view::view);
         security = start.security(catalog, peers, port);

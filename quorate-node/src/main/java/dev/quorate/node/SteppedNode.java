@@ -58,8 +58,9 @@ public final class SteppedNode implements Cluster {
         zero = new MetadataPort(tracker);
         gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "");
         zero.open(gateway);
-        transactions = new JobRunner(gateway, tracker, core);
-        shards = new LocalShards(gateway, tracker, new LoadMeter(scheduler.nanos()), transactions);
+        LoadMeter load = new LoadMeter(scheduler.nanos());
+        transactions = new JobRunner(gateway, tracker, load, core);
+        shards = new LocalShards(gateway, tracker, load, transactions);
     }
 
     /// Takes an effect of the core; ignores those that do not concern clients.

@@ -5,6 +5,7 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeInput;
 import dev.quorate.node.runtime.CoordinatorListener;
+import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.ViewTracker;
 import dev.quorate.transaction.CoordinatorEffect;
@@ -12,6 +13,7 @@ import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.CoordinatorInput.Begin;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +38,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
 
     private final RequestGateway gateway;
     private final ViewTracker view;
+    private final LoadMeter load;
     private final Consumer<CoordinatorInput> coordinator;
     private final AtomicLong lastJob = new AtomicLong();
     private final AtomicInteger lastFamily = new AtomicInteger();
@@ -46,10 +49,13 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
 
     /// Creates the runner of a node.
     ///
+    /// @param load counts each job for the vShard of its first slot
     /// @param core queues an input for the core
-    public JobRunner(RequestGateway gateway, ViewTracker view, Consumer<NodeInput> core) {
+    public JobRunner(
+            RequestGateway gateway, ViewTracker view, LoadMeter load, Consumer<NodeInput> core) {
         this.gateway = gateway;
         this.view = view;
+        this.load = load;
         coordinator = input -> core.accept(new NodeInput.Transact(input));
     }
 
@@ -59,9 +65,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
         Duration deadline = Collections.min(List.of(request.deadline(), DEADLINE_MAX));
         SubmittedJob<W, R> job =
                 new SubmittedJob<>(
-                        lastJob.incrementAndGet(),
-                        request,
-                        gateway.scheduler().nanos() + deadline.toNanos());
+                        lastJob.incrementAndGet(), request, gateway.scheduler().nanos(), deadline);
         jobs.put(job.id, job);
         List<GroupId> owners = view.view().groupOfVShard();
         if (isAbandoned || !gateway.isOpen()) {
@@ -136,6 +140,14 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
     private void end(long id, @Nullable Outcome failure) {
         SubmittedJob<?, ?> job = jobs.remove(id);
         if (job != null) {
+            TransactionJob<?, ?> request = job.request;
+            if (failure == null) {
+                load.answered(
+                        KeySlot.vshardOfSlot(request.firstSlot()),
+                        request.mode() != TransactionJob.Mode.READ,
+                        /* bytes= */ 0,
+                        gateway.scheduler().nanos() - job.sinceNanos);
+            }
             job.end(failure);
         }
     }

@@ -45,7 +45,7 @@ final class ObservedRun extends CachedAccess {
             observe(job.request.slots(), job.request.firstReads());
             job.record(0, job.run(job.request.workspace().apply(this)));
             return !isDiscarded() && (requests == 1 || confirm());
-        } catch (RuntimeException _) {
+        } catch (RuntimeException | Error _) {
             return false; // a run under locks reports the error, if it is one
         }
     }

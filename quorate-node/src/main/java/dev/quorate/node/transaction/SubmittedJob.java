@@ -3,6 +3,7 @@ package dev.quorate.node.transaction;
 import dev.quorate.api.Outcome;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -17,15 +18,17 @@ final class SubmittedJob<W extends Workspace, R extends @Nullable Object> {
 
     final long id;
     final TransactionJob<W, R> request;
+    final long sinceNanos;
     final long deadlineNanos;
     final CompletableFuture<R> result = new CompletableFuture<>();
     private long latestRun;
     private @Nullable Ending latest;
 
-    SubmittedJob(long id, TransactionJob<W, R> request, long deadlineNanos) {
+    SubmittedJob(long id, TransactionJob<W, R> request, long sinceNanos, Duration deadline) {
         this.id = id;
         this.request = request;
-        this.deadlineNanos = deadlineNanos;
+        this.sinceNanos = sinceNanos;
+        deadlineNanos = sinceNanos + deadline.toNanos();
     }
 
     /// Runs the body, and undoes its changes if it throws.

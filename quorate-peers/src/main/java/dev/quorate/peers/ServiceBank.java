@@ -110,7 +110,7 @@ final class ServiceBank implements Bank {
     /// Adds all balances in a snapshot.
     void snapshot() {
         long total =
-                any(cluster.nodes()).snapshot(all -> all.readEach(BALANCES, 0L)).stream()
+                cluster.nodes().getFirst().snapshot(all -> all.readEach(BALANCES, 0L)).stream()
                         .mapToLong(Long::longValue)
                         .sum();
         if (total != 0) {

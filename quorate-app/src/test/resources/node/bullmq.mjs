@@ -1,5 +1,6 @@
 // Processes jobs of BullMQ: bullmq.mjs PORT... of the cluster's nodes, which has Redis Cluster's
 // protocol. Prints "running" when a node may be killed, and reads a line when it has come back.
+// A single PORT is a plain port: then BullMQ has its default settings, and no node is killed.
 import { Queue, QueueEvents, Worker, FlowProducer } from 'bullmq';
 import { Cluster } from 'ioredis';
 import assert from 'node:assert/strict';
@@ -8,11 +9,13 @@ import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const nodes = process.argv.slice(2).map((port) => ({ host: '127.0.0.1', port: Number(port) }));
-const connect = () => new Cluster(nodes, { redisOptions: { maxRetriesPerRequest: null } });
-const prefix = '{bull}';
+const isPlain = nodes.length === 1;
+const connect = () =>
+  isPlain ? nodes[0] : new Cluster(nodes, { redisOptions: { maxRetriesPerRequest: null } });
+const settings = isPlain ? {} : { prefix: '{bull}' };
 
-const queue = new Queue('mail', { connection: connect(), prefix });
-const events = new QueueEvents('mail', { connection: connect(), prefix });
+const queue = new Queue('mail', { connection: connect(), ...settings });
+const events = new QueueEvents('mail', { connection: connect(), ...settings });
 const done = new Map();
 const worker = new Worker(
   'mail',
@@ -26,7 +29,7 @@ const worker = new Worker(
     done.set(job.id, (done.get(job.id) ?? 0) + 1);
     return { to: job.data.to };
   },
-  { connection: connect(), prefix, concurrency: 5 },
+  { connection: connect(), ...settings, concurrency: 5 },
 );
 for (const one of [queue, events, worker]) {
   // connections are lost when a node is killed
@@ -61,7 +64,7 @@ while (ticks < 3) {
 await queue.removeJobScheduler('ticks');
 
 // a job that waits for others
-const flows = new FlowProducer({ connection: connect(), prefix });
+const flows = new FlowProducer({ connection: connect(), ...settings });
 flows.on('error', (error) => console.error(error.message));
 const flow = await flows.add({
   name: 'parent',
@@ -72,11 +75,14 @@ const flow = await flows.add({
 assert.deepEqual(await flow.job.waitUntilFinished(events, 60_000), { to: 'parent' });
 
 // jobs while a node is killed and started again
-console.log('running');
-let isBack = false;
+if (!isPlain) {
+  console.log('running');
+}
+let isBack = isPlain;
 once(createInterface({ input: process.stdin }), 'line').then(() => (isBack = true));
+const least = isPlain ? 10 : 50;
 const ids = [];
-for (let i = 0; !isBack || i < 50; i++) {
+for (let i = 0; !isBack || i < least; i++) {
   try {
     ids.push((await queue.add('plain', { to: `n${i}` })).id);
   } catch (error) {
@@ -87,7 +93,7 @@ for (let i = 0; !isBack || i < 50; i++) {
 while (ids.some((id) => !done.has(id))) {
   await pause(50);
 }
-assert.ok(ids.length >= 50);
+assert.ok(ids.length >= least);
 
 await Promise.all([worker.close(), events.close(), queue.close(), flows.close()]);
 console.log('ok');

@@ -61,4 +61,7 @@ class ClientLibrariesIT {
 
     @Nested
     class JavaScript extends JavaScriptCases {}
+
+    @Nested
+    class JobQueues extends JobQueueCases {}
 }

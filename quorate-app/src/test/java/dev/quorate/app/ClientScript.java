@@ -54,6 +54,10 @@ final class ClientScript implements AutoCloseable {
         try (Writer in = process.outputWriter()) {
             in.write("back\n");
         }
+        awaitEnd();
+    }
+
+    void awaitEnd() throws IOException {
         expect("ok");
     }
 
@@ -71,6 +75,7 @@ final class ClientScript implements AutoCloseable {
 
     @Override
     public void close() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }
 }

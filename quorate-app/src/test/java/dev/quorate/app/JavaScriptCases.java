@@ -75,4 +75,15 @@ abstract class JavaScriptCases {
             scripts.forEach(ClientScript::close);
         }
     }
+
+    @Test
+    void bullMqRunsWithItsDefaultsOnThePlainPort() throws IOException {
+        String plain = ClientLibrariesIT.emptyCluster().ready().nodes().getFirst().plain();
+        List<String> command =
+                List.of("node", "bullmq.mjs", plain.substring(plain.lastIndexOf(':') + 1));
+        try (ClientScript script =
+                new ClientScript(SCRIPTS, directory.resolve("plain.err"), command)) {
+            script.awaitEnd();
+        }
+    }
 }

@@ -82,7 +82,7 @@ final class PipelineClient {
     }
 
     /// A write that is in flight when its group is removed may have preceded the last hand-over.
-    private static boolean isEndedByMerge(String reply) {
+    static boolean isEndedByMerge(String reply) {
         return reply.startsWith("-UNKNOWN") && reply.contains("no longer holds a replica");
     }
 }

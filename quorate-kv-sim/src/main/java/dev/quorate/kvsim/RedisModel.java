@@ -18,6 +18,10 @@ final class RedisModel {
             "local v = redis.call('lpop', KEYS[1]) if v then redis.call('rpush', KEYS[2], v)"
                     + " redis.call('incr', KEYS[3]) end return v";
 
+    /// The same, and declares only the first key.
+    static final String UNDECLARED_SCRIPT =
+            MOVE_SCRIPT.replace("KEYS[2]", "ARGV[1]").replace("KEYS[3]", "ARGV[2]");
+
     /// Writes, and then replies like a node that has refused the command.
     static final String REFUSING_SCRIPT =
             "redis.call('incr', KEYS[1]) return redis.error_reply('TRYAGAIN by script')";
@@ -84,7 +88,8 @@ final class RedisModel {
                 }
                 yield moved;
             }
-            case "blpop" -> old == null ? NIL : array(List.of(key, reply(List.of("lpop", key))));
+            case "blpop", "mget", "mset", "msetnx", "unlink", "copy" ->
+                    onKeys(name, words.subList(1, words.size()));
             default -> {
                 List<String> before = old == null ? List.of() : old.items();
                 List<String> items = new ArrayList<>(before);
@@ -97,6 +102,40 @@ final class RedisModel {
                             new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros()));
                 }
                 yield reply;
+            }
+        };
+    }
+
+    private String onKeys(String name, List<String> words) {
+        String first = words.getFirst();
+        return switch (name) {
+            case "blpop" ->
+                    words.subList(0, words.size() - 1).stream()
+                            .filter(key -> live(key) != null)
+                            .findFirst()
+                            .map(key -> array(List.of(key, reply(List.of("lpop", key)))))
+                            .orElse(NIL);
+            case "mget" -> array(words.stream().map(key -> reply(List.of("get", key))).toList());
+            case "unlink" ->
+                    ":"
+                            + words.stream()
+                                    .filter(key -> reply(List.of("del", key)).equals(":1"))
+                                    .count();
+            case "copy" -> {
+                Value source = live(first);
+                if (source != null) {
+                    keys.put(words.get(1), source);
+                }
+                yield first.equals(words.get(1)) ? "-ERR" : count(source != null);
+            }
+            default -> {
+                boolean sets =
+                        name.equals("mset") || (live(first) == null && live(words.get(2)) == null);
+                if (sets) {
+                    reply(List.of("set", first, words.get(1)));
+                    reply(List.of("set", words.get(2), words.get(3)));
+                }
+                yield name.equals("mset") ? OK : count(sets);
             }
         };
     }

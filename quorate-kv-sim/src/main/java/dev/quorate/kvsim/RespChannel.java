@@ -6,6 +6,7 @@ import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.Cluster;
+import dev.quorate.types.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -40,8 +41,16 @@ final class RespChannel {
 
     /// A listener of a node.
     static ClientInitializer listener(Cluster node, ListenerRole role) {
+        return listener(node, role, Limits.VALUE_BYTES_MAX);
+    }
+
+    /// The same with smaller values.
+    static ClientInitializer listener(Cluster node, ListenerRole role, int valueBytesMax) {
         KvServerOptions.Listener port = new KvServerOptions.Listener(role, "node", 1);
-        KvServerOptions options = KvServerOptions.of(port).withClientBytesMax(1L << 40);
+        KvServerOptions options =
+                KvServerOptions.of(port)
+                        .withBytesMax(Limits.REQUEST_BYTES_MAX, valueBytesMax)
+                        .withClientBytesMax(1L << 40);
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, new ClientRegistry(node, options), port);
         return new ClientInitializer(() -> dispatcher);

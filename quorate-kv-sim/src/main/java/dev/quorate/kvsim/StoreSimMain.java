@@ -18,6 +18,7 @@ public final class StoreSimMain {
     public static List<ApplicationScenario> scenarios() {
         return Stream.<ApplicationScenario[]>of(
                         StoreScenario.values(),
+                        CrossSlotScenario.values(),
                         ServiceScenario.values(),
                         TransactionScenario.values(),
                         BankScenario.values())

@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 record StoredRows(long hash, int userRows) {
     private static final int HEADER_BYTES = 5;
     private static final int STATUS = 0;
+    private static final int WATCHED = 2;
     private static final int REMEMBERED = 3;
 
     static StoredRows of(StateMachine machine) {
@@ -29,9 +30,9 @@ record StoredRows(long hash, int userRows) {
         int userRows = 0;
         for (int keyBytes = in.getInt(); keyBytes > 0; keyBytes = in.getInt()) {
             Bytes row = Bytes.read(in, keyBytes + in.getInt());
-            if (row.at(0) != STATUS) {
+            if (row.at(0) != STATUS || (keyBytes > 1 && row.at(1) == WATCHED)) {
                 hash = hash * 1_000_003 + row.hashCode();
-                userRows += row.at(0) == REMEMBERED ? 0 : 1;
+                userRows += row.at(0) == REMEMBERED || row.at(0) == STATUS ? 0 : 1;
             }
         }
         return new StoredRows(hash, userRows);

@@ -227,10 +227,9 @@ final class WaitingCommand {
                     wanted == null
                             ? forKeys(some.stream().map(keys::get).toList())
                             : new DataCall(own, wanted.only(some).waiting(), call.valueBytesMax());
-            CompletableFuture<Reply> asked = route.await(own, new KvQuery.Call(part), time);
-            var _ = asked.thenAccept(first::complete);
-            var _ = first.whenComplete((_, _) -> asked.cancel(false));
+            route.awaitShared(own, new KvQuery.Call(part), QUERY, first::complete);
         });
+        route.scheduler().after(time.toNanos(), () -> first.complete(ShardRoute.DOWN));
         return first;
     }
 

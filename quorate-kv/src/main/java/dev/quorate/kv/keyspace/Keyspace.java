@@ -58,6 +58,12 @@ public final class Keyspace {
     /// Whether fields of removed hashes remain.
     private boolean hasRemains;
 
+    /// The mark whose sweep has stopped half-way, and its last removed row. A scan from its start
+    /// would pass all removed rows again.
+    private Bytes sweptMark = Bytes.EMPTY;
+
+    private Bytes sweptRow = Bytes.EMPTY;
+
     /// Whether the last entry has loaded or removed elements. The next one then looks for remains,
     /// and so must a reopened machine: a tick of cluster version 3 depends on [#hasRemains].
     private boolean isSweepDue;
@@ -98,6 +104,7 @@ public final class Keyspace {
     }
 
     private void findRemains() {
+        sweptMark = Bytes.EMPTY;
         isSweepDue = Objects.equals(timestamp(status.stampMicros()), engine.get(rows.sweepDue()));
         hasRemains = isSweepDue || !remains(1).isEmpty();
     }
@@ -257,6 +264,7 @@ public final class Keyspace {
         Bytes row = rows.withSuffix(suffix);
         if (!Rows.isData(suffix)) {
             change(row, value);
+            sweptMark = Bytes.EMPTY;
             hasRemains = true; // perhaps: the next sweep finds out
             if (!isSweepDue) {
                 isSweepDue = true;
@@ -538,7 +546,7 @@ public final class Keyspace {
             int limit = left;
             List<Bytes> fields = new ArrayList<>();
             engine.scan(
-                    rows.remainsStart(hash),
+                    hash.equals(sweptMark) ? sweptRow : rows.remainsStart(hash),
                     rows.remainsStop(hash),
                     (row, value) -> {
                         fields.add(row);
@@ -550,6 +558,9 @@ public final class Keyspace {
             if (left > 0 && leftBytes[0] > 0) {
                 pending.remove(hash);
                 done++;
+            } else {
+                sweptMark = hash;
+                sweptRow = fields.getLast();
             }
         }
         hasRemains = done < hashes.size();

@@ -33,8 +33,10 @@ import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,7 @@ public final class ShardRoute {
     private final ReadLevel readOnly;
     private final ScriptReach scripts = new ScriptReach();
     private final @Nullable KeyTransactions transactions;
+    private final Map<KvQuery, CompletableFuture<Reply>> awaited = new ConcurrentHashMap<>();
 
     /// Whether clients follow redirections. Otherwise this node forwards their commands.
     private final boolean redirects;
@@ -215,6 +218,22 @@ public final class ShardRoute {
                         reach(view, KeySlot.vshardOfSlot(slot)),
                         time)
                 : CompletableFuture.completedFuture(redirection);
+    }
+
+    /// Like [#await], but joins an equal query that waits already. A group keeps a query until its
+    /// deadline, so a worker on several queues would leave one behind with each job.
+    public void awaitShared(int slot, KvQuery query, Duration time, Consumer<Reply> receiver) {
+        CompletableFuture<Reply> fresh = new CompletableFuture<>();
+        CompletableFuture<Reply> earlier = awaited.putIfAbsent(query, fresh);
+        var _ = (earlier == null ? fresh : earlier).thenAccept(receiver);
+        if (earlier == null) {
+            var _ =
+                    await(slot, query, time)
+                            .thenAccept(reply -> {
+                                awaited.remove(query);
+                                fresh.complete(reply);
+                            });
+        }
     }
 
     private CompletableFuture<Reply> ask(int slot, KvQuery query, ReadLevel level, Reach reach) {

@@ -156,7 +156,12 @@ class CommandDispatcherTest {
             {rejected(Code.NOT_LEADER, true), "-MOVED " + SLOT_OF_A + " 127.0.0.1:7002", null},
             {rejected(Code.NOT_LEADER, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.NO_LEADER, false), "-CLUSTERDOWN Hash slot not served", null},
-            {rejected(Code.TIMEOUT, false), "-CLUSTERDOWN Hash slot not served", null},
+            {rejected(Code.TIMEOUT, false), "-TRYAGAIN why", null},
+            {
+                new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "why"),
+                "-CLUSTERDOWN Hash slot not served",
+                null
+            },
             {rejected(Code.STOPPING, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.NO_SUCH_GROUP, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.OVERLOADED, false), "-TRYAGAIN why", null},

@@ -230,7 +230,7 @@ class KeyTransactionsTest {
                 "BZMPOP 0 2 a b MIN|3|ZADD b 1 x|[b, [[x, 1]]]",
                 "XREAD BLOCK 0 STREAMS s t $ $|4|XADD t 1-1 f v|[[t, [[1-1, [f, v]]]]]",
                 "XREADGROUP GROUP g c BLOCK 0 STREAMS s t > >|3|XADD t 1-1 f v|[[t, [[1-1, [f,"
-                    + " v]]]]]"
+                        + " v]]]]]"
             })
     void aBlockingCommandWaitsOnAllSlots(String command, int requests, String writes, String reply)
             throws IOException {
@@ -270,5 +270,11 @@ class KeyTransactionsTest {
                                 last(script),
                                 last("MULTI", "SORT l GET w*", "EXEC")))
                 .allMatch(reply -> reply.contains("insufficient ACL permissions"));
+    }
+
+    @Test
+    void workersShareTheirQueriesForEmptyQueues() throws IOException {
+        assertThat(last("BRPOP a b 0.05", "BRPOP a b 0.05", "BRPOP a b 0.05")).isEqualTo("(none)");
+        assertThat(cluster.submitted() - cluster.takeRuns().size()).isLessThanOrEqualTo(4);
     }
 }

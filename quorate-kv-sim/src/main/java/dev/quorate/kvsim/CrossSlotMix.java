@@ -1,0 +1,126 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.sim.Prng;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Random calls whose keys are in several slots, and plain commands on the same keys.
+final class CrossSlotMix {
+    /// Two slots of one vShard, and one of each other.
+    private static final List<String> TAGS =
+            Stream.of(0, 1, 16, 32, 48).map(CrossSlotMix::tag).toList();
+
+    /// `@` begins a key of any slot, `N` is a new number, `T` a time to live; `;` separates the
+    /// commands of a transaction.
+    private static final List<String> WRITES =
+            List.of(
+                    "incrby @n N",
+                    "incrby @n 1",
+                    "incrby @n -1",
+                    "getdel @n",
+                    "incrby @n N;incrby @n N",
+                    "incrby @n N;get @n",
+                    "set @n N px T;get @n",
+                    "mset @n N @n N",
+                    "msetnx @n N @n N",
+                    "unlink @n @l",
+                    "rename @n @n",
+                    "rpush @l N",
+                    "rpush @l N N N N;rpush @l N",
+                    "pexpire @l T",
+                    "rpoplpush @l @l",
+                    "rename @l @l",
+                    "copy @l @l replace",
+                    "rename @l @l;lrange @l 0 -1",
+                    "blpop @l @l 0.05",
+                    "eval MOVE 3 @l @l @n",
+                    "eval UNDECLARED 1 @l @l @n",
+                    "zadd @z N N;zpopmin @z",
+                    "rename @z @z");
+
+    private static final List<String> READS =
+            List.of(
+                    "get @n",
+                    "lrange @l 0 -1",
+                    "mget @n @n @n",
+                    "lrange @l 0 -1;lrange @l 0 -1",
+                    "zrange @z 0 -1 withscores;get @n");
+
+    private final Prng random;
+    private final List<String> tags = new ArrayList<>(TAGS);
+    private long lastNumber = 100;
+
+    CrossSlotMix(Prng random) {
+        this.random = random;
+        Collections.shuffle(tags, random);
+        tags.subList(2 + random.nextInt(TAGS.size() - 1), TAGS.size()).clear();
+    }
+
+    private static String tag(int slot) {
+        return IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> "{" + n + "}")
+                .filter(tag -> KeySlot.of(Bytes.utf8(tag).toByteArray()) == slot)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    RedisCall read() {
+        return call(RedisCall.Kind.READ, random.pick(READS));
+    }
+
+    RedisCall write() {
+        return call(RedisCall.Kind.WRITE, random.pick(WRITES));
+    }
+
+    RedisCall watch() {
+        return call(RedisCall.Kind.READ, random.pick(List.of("watch @n", "watch @n @l")));
+    }
+
+    /// Reads all keys and deletes them.
+    RedisCall takeAll() {
+        String one = "get @n;lrange @l 0 -1;zrange @z 0 -1 withscores;unlink @n @l @z";
+        return call(
+                RedisCall.Kind.WRITE,
+                tags.stream().map(tag -> one.replace("@", tag)).collect(Collectors.joining(";")));
+    }
+
+    /// The keys that a call declares.
+    static Set<String> keysOf(RedisCall call) {
+        return call.commands().stream()
+                .flatMap(words ->
+                        words.stream()
+                                .limit(
+                                        words.contains(RedisModel.UNDECLARED_SCRIPT)
+                                                ? 4
+                                                : words.size()))
+                .filter(word -> word.startsWith("{"))
+                .collect(Collectors.toSet());
+    }
+
+    private RedisCall call(RedisCall.Kind kind, String pattern) {
+        return new RedisCall(
+                kind,
+                new VShardId(0),
+                Stream.of(pattern.split(";"))
+                        .map(command -> Stream.of(command.split(" ")).map(this::fill).toList())
+                        .toList());
+    }
+
+    private String fill(String word) {
+        return switch (word) {
+            case "N" -> Long.toString(++lastNumber);
+            case "T" -> Integer.toString(random.chance(0.8) ? 1 + random.nextInt(60) : 86_400_000);
+            case "MOVE" -> RedisModel.MOVE_SCRIPT;
+            case "UNDECLARED" -> RedisModel.UNDECLARED_SCRIPT;
+            default -> word.startsWith("@") ? random.pick(tags) + word.substring(1) : word;
+        };
+    }
+}

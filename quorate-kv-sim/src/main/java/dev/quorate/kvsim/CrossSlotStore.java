@@ -1,0 +1,185 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.core.NodeEffect;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kvsim.SerialHistory.Operation;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The store with clients of the plain port, whose calls are recorded in a [SerialHistory].
+final class CrossSlotStore extends SimProgram {
+    /// So small that lists of a few elements are staged.
+    private static final int VALUE_BYTES = 256;
+
+    private static final int PIPELINE_MAX = 3;
+
+    /// Each write with an unknown outcome multiplies the orders to search.
+    private static final int UNKNOWN_MAX = 4;
+
+    final SerialHistory history = new SerialHistory();
+    private final CrossSlotMix mix;
+    private final StoreMachine.Sizes sizes;
+    private final boolean isCalm;
+    private final List<Caller> callers = new ArrayList<>();
+    private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
+    private int unknown;
+
+    CrossSlotStore(SimCluster cluster, boolean isCalm) {
+        super(cluster);
+        this.isCalm = isCalm;
+        mix = new CrossSlotMix(random);
+        sizes =
+                new StoreMachine.Sizes(
+                        random.pick(List.of(3_000, 200_000)), random.pick(List.of(1, 4, 1_000)));
+    }
+
+    void startClients() {
+        for (int left = 2 + random.nextInt(3); left > 0; left--) {
+            callers.add(new Caller());
+            repeat(Duration.ofMillis(random.pick(List.of(30, 100))), callers.getLast()::burst);
+        }
+    }
+
+    /// Reads and deletes all keys.
+    void takeAll() {
+        callers.getFirst().send(List.of(mix.takeAll()));
+    }
+
+    private final class Caller {
+        private final ArrayDeque<Operation> pending = new ArrayDeque<>();
+        private @Nullable StoreProcess process;
+        private @Nullable RespChannel channel;
+        private @Nullable Operation watch;
+
+        void burst() {
+            List<RedisCall> calls = new ArrayList<>();
+            if (watch == null && random.chance(0.2)) {
+                calls.add(mix.watch());
+            }
+            for (int left = 1 + random.nextInt(PIPELINE_MAX); left > 0; left--) {
+                calls.add(unknown >= UNKNOWN_MAX || random.chance(0.3) ? mix.read() : mix.write());
+            }
+            send(calls.stream().limit(PIPELINE_MAX - pending.size()).toList());
+        }
+
+        void send(List<RedisCall> calls) {
+            if (process == null
+                    && anyProcess() instanceof StoreProcess any
+                    && any.node.version() >= ClusterVersion.V4) {
+                process = any;
+                channel =
+                        new RespChannel(
+                                listeners.computeIfAbsent(
+                                        any,
+                                        _ ->
+                                                RespChannel.listener(
+                                                        any.node,
+                                                        ListenerRole.PLAIN,
+                                                        VALUE_BYTES)));
+            }
+            if (channel != null && !calls.isEmpty()) {
+                calls.forEach(this::begin);
+                channel.send(calls);
+                receive();
+            }
+        }
+
+        private void begin(RedisCall call) {
+            Operation next = history.begin(call, CrossSlotMix.keysOf(call));
+            for (Operation earlier : pending) {
+                if (!(earlier.isRead() && next.isRead())
+                        && !Collections.disjoint(earlier.keys, next.keys)) {
+                    next.after.add(earlier);
+                }
+            }
+            if (next.isWatch()) {
+                watch = next;
+            } else if (call.commands().size() > 1) {
+                next.watch = watch;
+                watch = null;
+            }
+            pending.add(next);
+        }
+
+        void receive() {
+            if (process != null && !process.isUp()) {
+                process = null;
+                channel = null;
+                watch = null;
+                unknown += (int) pending.stream().filter(one -> !one.isRead()).count();
+                pending.clear();
+            }
+            if (channel != null && !pending.isEmpty()) {
+                channel.receive().forEach(reply -> replied(pending.remove(), reply));
+            }
+        }
+    }
+
+    private void replied(Operation operation, String reply) {
+        cluster.event(operation.call.commands() + " replies " + reply);
+        boolean isRefused = reply.startsWith("-TRYAGAIN") || reply.startsWith("-CLUSTERDOWN");
+        boolean isUnknown = reply.startsWith("-UNKNOWN");
+        if (isCalm && (isRefused || isUnknown) && !PipelineClient.isEndedByMerge(reply)) {
+            throw cluster.unsafe("without any fault, " + operation.call + " replies " + reply);
+        }
+        if (isUnknown) {
+            unknown++;
+        } else if (isRefused) {
+            history.refused(operation);
+        } else if (operation.watch != null && reply.equals(RedisModel.NIL)) {
+            history.refused(operation);
+            count("aborted watches");
+        } else {
+            history.replied(operation, reply);
+            count(operation.watch == null ? "calls" : "intact watches");
+        }
+    }
+
+    @Override
+    int inFlight() {
+        return callers.stream().mapToInt(caller -> caller.pending.size()).sum();
+    }
+
+    @Override
+    void receive() {
+        callers.forEach(Caller::receive);
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return new StoreMachine(group, sizes, StoreMachine.Observer.NONE, new SimEngine());
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return StoredRows.of(snapshot).hash();
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return DataRequests.versionOf(command);
+    }
+
+    /// A transaction ends without a reply of the core, so its connection must be woken, too.
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        super.effect(node, effect);
+        if (effect instanceof NodeEffect.Transact) {
+            cluster.after(0, this::receive);
+        }
+    }
+}

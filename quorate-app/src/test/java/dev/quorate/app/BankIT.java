@@ -70,14 +70,15 @@ class BankIT {
                 .atMost(Clusters.READY)
                 .until(() -> fleet.run(3, "transactions").out().contains("COORDINATOR"));
         for (int i = 0; i < 2; i++) {
-            int vshard = KeySlot.vshardOf(Bytes.utf8("bank" + i).toByteArray()).value();
+            int vshard = KeySlot.vshardOf(Bytes.utf8(i + "bank").toByteArray()).value();
             int target = (int) Founding.groupOf(new VShardId(vshard), 4).value() % 4 + 1;
             fleet.run(2, "groups", "move", "" + vshard, "--to", "" + target, "--wait").expect(0);
         }
         fleet.kill(5);
         bank.awaitMore(10);
-        fleet.start(5);
+        fleet.launch(5);
         fleet.run(2, "groups", "split", "1").expect(0);
+        fleet.awaitReady(5);
         fleet.kill(4);
         bank.awaitMore(10);
         // after a gap the archive needs a new backup, and may be taking one itself

@@ -24,7 +24,7 @@ import redis.clients.jedis.exceptions.JedisException;
 final class RedisBank implements AutoCloseable {
     /// Two in each slot.
     private static final String[] ACCOUNTS =
-            IntStream.range(0, 24).mapToObj(i -> "{bank" + i / 2 + "}" + i).toArray(String[]::new);
+            IntStream.range(0, 24).mapToObj(i -> "{" + i / 2 + "bank}" + i).toArray(String[]::new);
 
     /// Reads and writes an account that it does not declare.
     private static final String SCRIPT =

@@ -20,11 +20,11 @@ public record LockFinding(
         /// It may have committed, and the group does not get its writes.
         DECISION_LOST,
         /// It has committed, and the group may lack its writes.
-        WRITES_LOST;
+        UNCONFIRMED;
 
         /// Whether the transaction may be partial.
         public boolean mayBePartial() {
-            return this == DECISION_LOST || this == WRITES_LOST;
+            return this == DECISION_LOST || this == UNCONFIRMED;
         }
     }
 }

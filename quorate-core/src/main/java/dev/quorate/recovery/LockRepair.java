@@ -73,7 +73,7 @@ final class LockRepair {
                                 id.group(),
                                 SlotSet.NONE,
                                 part.finish().timeMicros(),
-                                isWhole.test(id.group()) ? Ending.COMPLETED : Ending.WRITES_LOST)));
+                                isWhole.test(id.group()) ? Ending.COMPLETED : Ending.UNCONFIRMED)));
         return findings;
     }
 
@@ -82,7 +82,7 @@ final class LockRepair {
         Part part = committed.remove(grant.id(group));
         Ending ending;
         if (part != null) {
-            ending = part.finish().isCompleteWith(stages) ? Ending.COMPLETED : Ending.WRITES_LOST;
+            ending = part.finish().isCompleteWith(stages) ? Ending.COMPLETED : Ending.UNCONFIRMED;
         } else {
             // a group that has lost its Finish holds a grant whose commit is closed
             boolean isCertain = isWhole.test(group) && isWholeHome.test(attempt.home());

@@ -80,7 +80,7 @@ class LockRepairTest {
     @Test
     void lostStagesAreReported() {
         commit(1);
-        expect(Set.of(HOME), Ending.WRITES_LOST, 99);
+        expect(Set.of(HOME), Ending.UNCONFIRMED, 99);
     }
 
     @Test
@@ -88,6 +88,6 @@ class LockRepairTest {
         commit(0);
         other.apply(new LockEvent.Ended(GRANT));
         expect(Set.of(OTHER), Ending.COMPLETED, VShardFinding.COMPLETE);
-        expect(Set.of(HOME), Ending.WRITES_LOST, VShardFinding.COMPLETE);
+        expect(Set.of(HOME), Ending.UNCONFIRMED, VShardFinding.COMPLETE);
     }
 }

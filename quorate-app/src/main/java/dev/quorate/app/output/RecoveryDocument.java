@@ -53,7 +53,7 @@ public record RecoveryDocument(
     /// The part of an unfinished transaction in one group.
     ///
     /// @param slots empty if the group has no grant
-    /// @param ending `completed`, `released`, `decision lost` or `writes lost`
+    /// @param ending `completed`, `released`, `decision lost` or `unconfirmed`
     record EndedLock(
             String transaction, long group, String slots, @Nullable String time, String ending) {
         static EndedLock of(LockFinding found) {

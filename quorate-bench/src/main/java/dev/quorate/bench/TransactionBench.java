@@ -253,11 +253,9 @@ public final class TransactionBench extends ClusterBench {
     @Override
     void measureOthers(Path home) throws IOException {
         for (String peer : peers()) {
+            List<String> once = Objects.requireNonNull(LOADS_OF_OTHERS.get(peer));
             List<String> loads =
-                    Collections.nCopies(rounds, Objects.requireNonNull(LOADS_OF_OTHERS.get(peer)))
-                            .stream()
-                            .flatMap(List::stream)
-                            .toList();
+                    Collections.nCopies(rounds, once).stream().flatMap(List::stream).toList();
             // etcd has no JIT compiler, and the nodes of the library share one
             Duration warmUp =
                     Duration.ofSeconds(

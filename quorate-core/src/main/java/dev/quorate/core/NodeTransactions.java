@@ -62,7 +62,8 @@ final class NodeTransactions implements TransactionPort {
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final LinkedHashSet<GroupLocks> changed = new LinkedHashSet<>();
     private final Set<GroupLocks> watched = new LinkedHashSet<>();
-    private final Map<NodeId, Long> heardNanos = new HashMap<>(); private TransactionLimits limits = TransactionLimits.DEFAULT;
+    private final Map<NodeId, Long> heardNanos = new HashMap<>();
+    private TransactionLimits limits = TransactionLimits.DEFAULT;
     private long tickNanos;
 
     NodeTransactions(NodeConfig config, RandomGenerator random, Parts parts) {
@@ -83,7 +84,8 @@ final class NodeTransactions implements TransactionPort {
     }
 
     void take(CoordinatorInput input) {
-        if (input instanceof CoordinatorInput.Begin begin && refusal() instanceof Outcome refusal) {
+        Outcome refusal = refusal();
+        if (refusal != null && input instanceof CoordinatorInput.Begin begin) {
             turn.emit(
                     new NodeEffect.Transact(
                             new CoordinatorEffect.Done(List.of(begin.job()), refusal)));
@@ -118,15 +120,19 @@ final class NodeTransactions implements TransactionPort {
     }
 
     /// Any message has arrived.
-void heard(NodeId from) { if (!watched.isEmpty()) { heardNanos.put(from, nanos()); } }
+    void heard(NodeId from) {
+        if (!watched.isEmpty()) {
+            heardNanos.put(from, nanos());
+        }
+    }
 
-void received(NodeId from, GrantMessage message) {
+    void received(NodeId from, GrantMessage message) {
         switch (message.kind()) {
             case YIELD, PROBE -> coordinator.received(from, message);
             case RUNNING, GONE -> {
                 GroupReplica group = parts.directory().hosted(message.grant().group());
-                if (group != null && group.locks() instanceof GroupLocks locks) {
-                    locks.replied(message);
+                if (group != null && group.locks() != null) {
+                    group.locks().replied(message);
                 }
             }
         }
@@ -222,9 +228,13 @@ void received(NodeId from, GrantMessage message) {
         return here == null || here.leader() != null;
     }
 
-    @Override public boolean hasHeard(NodeId node, long sinceNanos) { return node.equals(config.self()) || heardNanos.getOrDefault(node, sinceNanos) - sinceNanos > 0; }
+    @Override
+    public boolean hasHeard(NodeId node, long sinceNanos) {
+        return node.equals(config.self())
+                || heardNanos.getOrDefault(node, sinceNanos) - sinceNanos > 0;
+    }
 
-@Override
+    @Override
     public boolean isRemoved(GroupId group) {
         return parts.directory().wasRemoved(group);
     }

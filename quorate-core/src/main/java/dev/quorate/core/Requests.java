@@ -391,11 +391,14 @@ final class Requests {
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && request.group().equals(group)) {
                 reroutes.add(request);
-            } else if (request.stage() == Stage.FORWARDED && request.group().equals(group) && request.transaction() != null && !Objects.equals(request.forwardedTo(), leaderOf(group))) {
-// locks must not wait for the reply of a leader that has died
-request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
-retry(request);
-}
+            } else if (request.stage() == Stage.FORWARDED
+                    && request.group().equals(group)
+                    && request.transaction() != null
+                    && !Objects.equals(request.forwardedTo(), leaderOf(group))) {
+                // locks must not wait for the reply of a leader that has died
+                request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
+                retry(request);
+            }
         });
     }
 
@@ -433,9 +436,10 @@ retry(request);
                 }
             }
             case GATED -> {
+                GroupReplica group = directory.hosted(request.group());
                 // early, so that a node that has forwarded it learns that it was not applied
                 if (now + 3 * SWEEP_NANOS - request.deadlineNanos() >= 0
-                        && directory.hosted(request.group()) instanceof GroupReplica group
+                        && group != null
                         && (late || request.origin() != null)) {
                     refuse(
                             request,

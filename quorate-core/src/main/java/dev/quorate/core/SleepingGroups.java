@@ -142,7 +142,7 @@ final class SleepingGroups {
         if (group.id().equals(GroupId.METADATA)
                 || !group.raft().isIdle(now)
                 || group.reads().waitsForTime()
-                || (group.locks() instanceof GroupLocks locks && !locks.isIdle())) {
+                || (group.locks() != null && !group.locks().isIdle())) {
             return;
         }
         boolean isSupported = true;

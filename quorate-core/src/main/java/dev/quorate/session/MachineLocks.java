@@ -148,9 +148,8 @@ public final class MachineLocks {
             written(step.unlocked());
         }
         Bytes command = step == null ? null : machine.transacting(step);
-        if (isAwaited
-                && decoded instanceof Lock lock
-                && table.grantedTo(lock) instanceof Grant grant) {
+        if (isAwaited && decoded instanceof Lock lock && result instanceof EntryResult.Value) {
+            Grant grant = Objects.requireNonNull(table.grantedTo(lock));
             return new Effect(
                     command, () -> new EntryResult.Value(firstValues(lock, grant).encode()));
         }
@@ -205,8 +204,10 @@ public final class MachineLocks {
             return lost;
         }
         return switch (query) {
-            case SlotQuery.UnderGrant(GrantId id, List<Bytes> queries) ->
-                    table.find(id) instanceof Grant grant ? underGrant(grant, queries) : lost;
+            case SlotQuery.UnderGrant(GrantId id, List<Bytes> queries) -> {
+                Grant grant = table.find(id);
+                yield grant == null ? lost : underGrant(grant, queries);
+            }
             case SlotQuery.Observe(SlotSet slots, List<Bytes> queries) -> {
                 if (hasWriteGrant(slots, foundIndex, Long.MAX_VALUE)) {
                     throw new NotYet();

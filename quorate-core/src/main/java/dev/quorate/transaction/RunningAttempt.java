@@ -394,7 +394,8 @@ final class RunningAttempt {
                 : ((Outcome.Unknown) failure).sentence();
     }
 
-    private void succeed() { end(grants.ids());
+    private void succeed() {
+        end(grants.ids());
         coordinator.done(jobs, null);
     }
 
@@ -448,9 +449,12 @@ final class RunningAttempt {
         }
     }
 
-    private void abandon() { grants.ids().forEach(coordinator::release); end(List.of()); }
+    private void abandon() {
+        grants.ids().forEach(coordinator::release);
+        end(List.of());
+    }
 
-private void end(@Nullable List<GrantId> named) {
+    private void end(@Nullable List<GrantId> named) {
         phase = Phase.ENDED;
         retry = null;
         discardRun();
@@ -460,10 +464,11 @@ private void end(@Nullable List<GrantId> named) {
     /// Checks deadlines, and retries.
     void tick() {
         long now = port.nanos();
-        if (phase == Phase.LOCKING && grants.withoutLeader(port) instanceof AttemptGrants.Asked stuck) {
-coordinator.queue().stall(stuck.slots());
-retryLater("no leader is known for " + stuck.group());
-} else if (phase == Phase.COMMITTING) {
+        AttemptGrants.Asked stuck = phase == Phase.LOCKING ? grants.withoutLeader(port) : null;
+        if (stuck != null) {
+            coordinator.queue().stall(stuck.slots());
+            retryLater("no leader is known for " + stuck.group());
+        } else if (phase == Phase.COMMITTING) {
             if (now - endNanos >= port.limits().graceNanos()) {
                 endInDoubt(
                         port.ownerOf(attempt.home())

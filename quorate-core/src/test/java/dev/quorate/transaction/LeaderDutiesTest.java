@@ -59,16 +59,19 @@ class LeaderDutiesTest {
         assertThat(port.open()).containsExactly("Finish g2");
     }
 
-    @Test void aBusyCoordinatorGetsFewProbesAndNoAbort() {
-grant(0);
-GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
-port.hearsOthers = true;
-for (; port.nanos < 3 * SECOND; port.nanos += SECOND / 100) { monitor.tick(); }
-assertThat(port.open()).isEmpty();
-assertThat(port.messages).hasSizeBetween(2, 8);
-}
+    @Test
+    void aBusyCoordinatorGetsFewProbesAndNoAbort() {
+        grant(0);
+        GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
+        port.hearsOthers = true;
+        for (; port.nanos < 3 * SECOND; port.nanos += SECOND / 100) {
+            monitor.tick();
+        }
+        assertThat(port.open()).isEmpty();
+        assertThat(port.messages).hasSizeBetween(2, 8);
+    }
 
-@Test
+    @Test
     void aReadGrantEndsWhenItsTimeIsOverAndARequestWaits() {
         Grant grant = grant(250);
         GrantMonitor monitor = new GrantMonitor(GROUP, table, port, SECOND);
@@ -122,8 +125,8 @@ assertThat(port.messages).hasSizeBetween(2, 8);
                     @Override
                     public void append(String request) {
                         seen.add(request);
-                        if (locks.get(request) instanceof Lock lock) {
-                            gate.appended(4, lock);
+                        if (locks.containsKey(request)) {
+                            gate.appended(4, locks.get(request));
                         }
                     }
 

@@ -242,9 +242,11 @@ final class ListClients {
                         slots.subList(0, declared),
                         id,
                         copy -> {
-                            if (id != null
-                                    && copy.access.keptResult(id, slots.getFirst())
-                                            instanceof Bytes first) {
+                            Bytes first =
+                                    id == null
+                                            ? null
+                                            : copy.access.keptResult(id, slots.getFirst());
+                            if (first != null) {
                                 return first;
                             }
                             if (stages) {

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Report;
 import dev.quorate.sim.SimCluster;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +31,8 @@ class TransactionScenarioTest {
 
     @Test
     void aSeedGivesTheSameRunEachTime() {
-        assertThat(TransactionScenario.TRANSACTIONS.run(2))
-                .isEqualTo(TransactionScenario.TRANSACTIONS.run(2));
+        Report first = TransactionScenario.TRANSACTIONS.run(2);
+        assertThat(first).isEqualTo(TransactionScenario.TRANSACTIONS.run(2));
     }
 
     @Test

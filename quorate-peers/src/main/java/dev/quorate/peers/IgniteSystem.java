@@ -36,6 +36,8 @@ final class IgniteSystem implements Bank {
                     "jdk.internal.misc",
                     "jdk.internal.access",
                     "sun.nio.ch");
+
+    @SuppressWarnings("InlineFormatString") // a whole file
     private static final String CONFIG =
             """
             ignite.network { port: %d, listenAddresses: ["127.0.0.1"], nodeFinder.netClusterNodes: [%s] }

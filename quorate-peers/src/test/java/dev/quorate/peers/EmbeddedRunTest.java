@@ -35,7 +35,7 @@ class EmbeddedRunTest {
                 CompletableFuture<String> write = new CompletableFuture<>();
                 writes.add(write);
                 (system instanceof Bank
-                                ? PeerLoad.values()[i % PeerLoad.values().length]
+                                ? List.of(PeerLoad.values()).get(i % PeerLoad.values().length)
                                 : PeerLoad.WRITE)
                         .start(
                                 system,

@@ -221,7 +221,8 @@ public final class Reactor implements RequestQueue {
     }
 
     private void abandon(String sentence) {
-        if (coordinated instanceof CoordinatorListener listener) {
+        CoordinatorListener listener = coordinated;
+        if (listener != null) {
             listener.abandon(sentence);
         }
         pending.values().forEach(request -> request.abandon(sentence));

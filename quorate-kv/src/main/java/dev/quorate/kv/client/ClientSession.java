@@ -28,7 +28,7 @@ public final class ClientSession {
     private final String remote;
     private final String local;
     private final long openedNanos;
-    private final Transaction transaction = new Transaction();
+    private final QueuedTransaction transaction = new QueuedTransaction();
     private final Subscriber subscriber;
     private volatile Protocol protocol = Protocol.RESP2;
     private boolean readOnly;
@@ -90,7 +90,7 @@ public final class ClientSession {
         silent = true;
     }
 
-    public Transaction transaction() {
+    public QueuedTransaction transaction() {
         return transaction;
     }
 

@@ -1,7 +1,7 @@
 package dev.quorate.kv.handler;
 
 import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.client.Transaction;
+import dev.quorate.kv.client.QueuedTransaction;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
@@ -21,7 +21,7 @@ interface CommandPlanner {
             ClientSession session,
             CommandSpec spec,
             List<Bytes> request) {
-        Transaction transaction() {
+        QueuedTransaction transaction() {
             return session.transaction();
         }
     }

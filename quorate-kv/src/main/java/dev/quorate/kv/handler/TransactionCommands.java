@@ -15,7 +15,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import java.util.List;
 
-/// The commands that begin, guard and end a [dev.quorate.kv.client.Transaction].
+/// The commands that begin, guard and end a [dev.quorate.kv.client.QueuedTransaction].
 final class TransactionCommands {
     private static final CommandFamily<CommandPlanner> TRANSACTIONS =
             new CommandFamily<>(CommandGroup.TRANSACTIONS);

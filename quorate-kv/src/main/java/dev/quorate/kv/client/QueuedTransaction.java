@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. With keys of
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
 /// loop only, which waits for the answer to `WATCH`.
-public final class Transaction {
+public final class QueuedTransaction {
     /// Largest total size of the arguments of a transaction.
     private static final long BYTES_MAX = 1 << 20;
 

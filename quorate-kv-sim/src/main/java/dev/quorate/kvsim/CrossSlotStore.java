@@ -77,9 +77,8 @@ final class CrossSlotStore extends SimProgram {
         }
 
         void send(List<RedisCall> calls) {
-            if (process == null
-                    && anyProcess() instanceof StoreProcess any
-                    && any.node.version() >= ClusterVersion.V4) {
+            StoreProcess any = process == null ? anyProcess() : null;
+            if (any != null && any.node.version() >= ClusterVersion.V4) {
                 process = any;
                 channel =
                         new RespChannel(

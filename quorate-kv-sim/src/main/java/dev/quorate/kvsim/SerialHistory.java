@@ -123,12 +123,14 @@ final class SerialHistory {
         }
         for (Operation one : next) {
             // a read that fits cannot spoil anything
-            if (one.isRead() && !one.isWatch() && execute(state, one) instanceof State after) {
+            State after = one.isRead() && !one.isWatch() ? execute(state, one) : null;
+            if (after != null) {
                 return search(after);
             }
         }
         for (Operation one : next) {
-            if (execute(state, one) instanceof State after && search(after)) {
+            State after = execute(state, one);
+            if (after != null && search(after)) {
                 return true;
             }
         }

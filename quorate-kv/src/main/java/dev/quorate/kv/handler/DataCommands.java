@@ -51,8 +51,7 @@ final class DataCommands {
         if (isQueued) {
             return Plan.of(slot, step);
         }
-        boolean maySpan =
-                spansSlots && (keys.size() > 1 || spec.keySpec().patternOption(request) != null);
+        boolean maySpan = spansSlots && (keys.size() > 1 || spec.patternOption(request) != null);
         if (maySpan) {
             call.server().rulesOf(call.session()).checkPatterns(spec, request);
         }

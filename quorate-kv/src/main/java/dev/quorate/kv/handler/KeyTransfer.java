@@ -247,7 +247,7 @@ final class KeyTransfer {
         throw changing(key);
     }
 
-    /// @return false if a watched key has changed
+    /// Executes a transaction, and returns false if a watched key has changed.
     boolean isDone(Bytes key, KvWrite.Transaction transaction) throws RefusedException {
         Reply reply = succeeded(route.write(slotOf(key), transaction).join());
         if (reply instanceof Reply.Sequence(List<Reply> answers)) {

@@ -317,7 +317,7 @@ public record AccessRules(
 
     /// Refuses a request that reads keys by a pattern, unless the user may read all keys with it.
     public void checkPatterns(CommandSpec spec, List<Bytes> request) throws RefusedException {
-        String option = spec.keySpec().patternOption(request);
+        String option = spec.patternOption(request);
         if (option != null
                 && Stream.concat(Stream.of(root), selectors.stream())
                         .noneMatch(one ->

@@ -95,6 +95,11 @@ public record CommandSpec(
         return keySpec.of(request);
     }
 
+    /// The first option of a request that reads further keys by a pattern; null for none.
+    public @Nullable String patternOption(List<Bytes> request) {
+        return keySpec instanceof KeySpec.SourceAndStore sort ? sort.patternOption(request) : null;
+    }
+
     /// The arguments of a command that reads streams; null for other commands.
     public @Nullable StreamReading reading(List<Bytes> request) throws RefusedException {
         return keySpec instanceof KeySpec.AfterStreams(boolean hasGroup)

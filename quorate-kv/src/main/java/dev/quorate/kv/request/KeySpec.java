@@ -20,11 +20,6 @@ public sealed interface KeySpec {
     /// The keys at fixed positions, as `COMMAND` reports them.
     Range fixed();
 
-    /// The first option of a request that reads further keys by a pattern; null for none.
-    default @Nullable String patternOption(List<Bytes> request) {
-        return null;
-    }
-
     /// Keys at fixed positions.
     ///
     /// @param first 0 for none
@@ -83,8 +78,8 @@ public sealed interface KeySpec {
 
     /// The first argument, and the key after the last option `STORE` of `SORT`.
     record SourceAndStore(boolean mayStore) implements KeySpec {
-        @Override
-        public @Nullable String patternOption(List<Bytes> request) {
+        /// See [CommandSpec#patternOption].
+        @Nullable String patternOption(List<Bytes> request) {
             for (int i = 2; i + 1 < request.size(); i++) {
                 switch (CommandSpec.lower(request.get(i))) {
                     case "limit" -> i += 2;

@@ -152,7 +152,7 @@ final class Scripts {
             }
             throw refused;
         }
-        String option = spec.keySpec().patternOption(words);
+        String option = spec.patternOption(words);
         if (option != null && semantics.rollsBackAtLimits()) {
             throw LimitExceeded.ofSlot("ERR " + option + " option of SORT denied in cluster mode.");
         }

@@ -104,8 +104,7 @@ public final class StepKeys {
     public static boolean hasPatterns(Step step) {
         for (Step command : commandsOf(step)) {
             DataCall call = callOf(command);
-            if (call != null
-                    && DataRequests.specOf(call).keySpec().patternOption(call.words()) != null) {
+            if (call != null && DataRequests.specOf(call).patternOption(call.words()) != null) {
                 return true;
             }
         }

@@ -132,11 +132,10 @@ final class Requests {
 
     private void routeHere(Request request, GroupReplica group) {
         if (request.kind() == Kind.READ && request.payload().equals(LockStatusQuery.QUERY)) {
+            GroupLocks locks = group.locks();
             Bytes status =
                     LockStatusQuery.encode(
-                            group.locks() instanceof GroupLocks locks
-                                    ? locks.describe(turn.now().nanos())
-                                    : null);
+                            locks == null ? null : locks.describe(turn.now().nanos()));
             answer(
                     request,
                     new Outcome.Applied(

@@ -69,7 +69,7 @@ final class LockRepair {
         committed.forEach((id, part) ->
                 findings.add(
                         new LockFinding(
-                                part.attempt(),
+                                part.attempt().id(),
                                 id.group(),
                                 SlotSet.NONE,
                                 part.finish().timeMicros(),
@@ -88,7 +88,8 @@ final class LockRepair {
             boolean isCertain = isWhole.test(group) && isWholeHome.test(attempt.home());
             ending = isCertain || !attempt.writes() ? Ending.RELEASED : Ending.DECISION_LOST;
         }
-        findings.add(new LockFinding(attempt, group, grant.slots(), grant.stampMicros(), ending));
+        findings.add(
+                new LockFinding(attempt.id(), group, grant.slots(), grant.stampMicros(), ending));
         return part == null ? new Finish(grant.id(group)) : part.finish();
     }
 

@@ -141,7 +141,8 @@ final class RecoveryPlanner {
             LockRepair unlocking = data.lockRepair();
             locks =
                     unlocking.run((group, step) -> {
-                        if (tails.get(group) instanceof LogTail tail) {
+                        LogTail tail = tails.get(group);
+                        if (tail != null) {
                             data.state(group)
                                     .apply(tail.add(Entry.Kind.SESSION_COMMAND, step.encode()));
                         } else {

@@ -101,9 +101,8 @@ final class ReplayedReplica implements AutoCloseable {
     }
 
     LockTable locks() {
-        return state.locks() instanceof MachineLocks locks
-                ? locks.table()
-                : new LockTable(List.of());
+        MachineLocks locks = state.locks();
+        return locks != null ? locks.table() : new LockTable(List.of());
     }
 
     /// The log time up to which no transaction has writes to a vShard outstanding (rule R33).

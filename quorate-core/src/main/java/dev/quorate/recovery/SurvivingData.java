@@ -119,9 +119,10 @@ final class SurvivingData implements AutoCloseable {
         return new LockRepair(
                 tables,
                 group -> certainMicros(group) == VShardFinding.COMPLETE,
-                home ->
-                        claim(home) instanceof Claim claim
-                                && claim.certainMicros() == VShardFinding.COMPLETE);
+                home -> {
+                    Claim claim = claim(home);
+                    return claim != null && claim.certainMicros() == VShardFinding.COMPLETE;
+                });
     }
 
     /// Applies a step to a group that does not continue, for the copies of its vShards.

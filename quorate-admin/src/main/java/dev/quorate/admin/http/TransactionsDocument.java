@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,11 +89,10 @@ public record TransactionsDocument(
         List<TransactionStatus.Group> groups = new ArrayList<>();
         List<Long> unanswered = new ArrayList<>();
         asked.forEach((id, outcome) -> {
-            if (!(outcome.join() instanceof Outcome.Applied reply)) {
+            if (outcome.join() instanceof Outcome.Applied reply) {
+                Optional.ofNullable(LockStatusQuery.decode(reply.result())).ifPresent(groups::add);
+            } else {
                 unanswered.add(id);
-            } else if (LockStatusQuery.decode(reply.result())
-                    instanceof TransactionStatus.Group group) {
-                groups.add(group);
             }
         });
         return of(groups, unanswered, view.groupOfVShard());

@@ -58,7 +58,7 @@ public record RecoveryDocument(
             String transaction, long group, String slots, @Nullable String time, String ending) {
         static EndedLock of(LockFinding found) {
             return new EndedLock(
-                    HexFormat.of().toHexDigits(found.attempt().id()),
+                    HexFormat.of().toHexDigits(found.attempt()),
                     found.group().value(),
                     found.slots().toString(),
                     RecoveryDocument.time(found.micros()),

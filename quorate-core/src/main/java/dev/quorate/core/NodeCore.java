@@ -379,7 +379,8 @@ public final class NodeCore {
 
     // ---- requests ------------------------------------------------------------------------------
 
-    private void received(NodeId from, PeerMessage message) { transactions.heard(from);
+    private void received(NodeId from, PeerMessage message) {
+        transactions.heard(from);
         switch (message) {
             case PeerMessage.Raft envelope -> {
                 GroupReplica group = registry.find(envelope.group());

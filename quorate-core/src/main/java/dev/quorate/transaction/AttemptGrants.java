@@ -24,9 +24,9 @@ final class AttemptGrants {
     record Plan(List<Stage> stages, Commit commit) {}
 
     /// A request for a grant.
-record Asked(GroupId group, SlotSet slots) {}
+    record Asked(GroupId group, SlotSet slots) {}
 
-// by the numbers of the requests; a number that was given up is never used again
+    // by the numbers of the requests; a number that was given up is never used again
     private final TreeMap<Integer, Asked> requested = new TreeMap<>();
     private final TreeMap<Integer, Held> held = new TreeMap<>();
     private final Map<Integer, Integer> stageCounts = new TreeMap<>();
@@ -45,7 +45,8 @@ record Asked(GroupId group, SlotSet slots) {}
     }
 
     /// Adds a request, and returns its number.
-    int request(GroupId group, SlotSet slots) { requested.put(++lastNumber, new Asked(group, slots));
+    int request(GroupId group, SlotSet slots) {
+        requested.put(++lastNumber, new Asked(group, slots));
         covered = covered.union(slots);
         return lastNumber;
     }
@@ -90,17 +91,23 @@ record Asked(GroupId group, SlotSet slots) {}
         return List.copyOf(held.tailMap(number, false).values());
     }
 
-    List<GrantId> ids() { return held.values().stream().map(Held::id).toList(); }
+    List<GrantId> ids() {
+        return held.values().stream().map(Held::id).toList();
+    }
 
-/// A request to a group without a leader, while other grants are held; else null.
-@Nullable Asked withoutLeader(TransactionPort port) {
-for (Map.Entry<Integer, Asked> one : requested.entrySet()) {
-if (!held.isEmpty() && !held.containsKey(one.getKey()) && !port.hasLeader(one.getValue().group())) { return one.getValue(); }
-}
-return null;
-}
+    /// A request to a group without a leader, while other grants are held; else null.
+    @Nullable Asked withoutLeader(TransactionPort port) {
+        for (Map.Entry<Integer, Asked> one : requested.entrySet()) {
+            if (!held.isEmpty()
+                    && !held.containsKey(one.getKey())
+                    && !port.hasLeader(one.getValue().group())) {
+                return one.getValue();
+            }
+        }
+        return null;
+    }
 
-boolean hasStages() {
+    boolean hasStages() {
         return !stageCounts.isEmpty();
     }
 

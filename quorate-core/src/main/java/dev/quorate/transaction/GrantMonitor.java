@@ -16,8 +16,9 @@ import java.util.Objects;
 public final class GrantMonitor {
     private static final long YIELD_NANOS = 5_000_000;
 
-/// A node that sends other messages may be slow to reply to probes: it gets this many times longer.
-private static final int BUSY_FACTOR = 16;
+    /// A node that sends other messages may be slow to reply to probes: it gets this many times
+    /// longer.
+    private static final int BUSY_FACTOR = 16;
 
     private static final class Watched {
         final Grant grant;
@@ -100,7 +101,8 @@ private static final int BUSY_FACTOR = 16;
         long probeNanos = port.limits().probeNanos();
         for (Watched one : grants.values()) {
             if (now - one.probedNanos >= probeNanos) {
-                probe(one, now); }
+                probe(one, now);
+            }
             if (one.state != State.RUNNING && !one.isEnding && now - one.endingNanos >= 0) {
                 end(one);
             }
@@ -108,24 +110,28 @@ private static final int BUSY_FACTOR = 16;
     }
 
     private void probe(Watched one, long now) {
-Attempt attempt = one.grant.attempt();
-long quietNanos = port.limits().probeNanos() + silenceNanos;
-if (now - one.probedNanos >= pauseNanos(one) || !port.hasHeard(attempt.coordinator(), now - silenceNanos / 2)) {
-one.probedNanos = now;
-// also in doubt: a coordinator that has sent no commit can release without the home
-send(one, GrantMessage.Kind.PROBE);
-}
-int factor = port.hasHeard(attempt.coordinator(), now - quietNanos) ? BUSY_FACTOR : 1;
-if (now - one.heardNanos > factor * quietNanos || port.wallMicros() > attempt.limitMicros()) { suspect(one); }
-}
+        Attempt attempt = one.grant.attempt();
+        long quietNanos = port.limits().probeNanos() + silenceNanos;
+        if (now - one.probedNanos >= pauseNanos(one)
+                || !port.hasHeard(attempt.coordinator(), now - silenceNanos / 2)) {
+            one.probedNanos = now;
+            // also in doubt: a coordinator that has sent no commit can release without the home
+            send(one, GrantMessage.Kind.PROBE);
+        }
+        int factor = port.hasHeard(attempt.coordinator(), now - quietNanos) ? BUSY_FACTOR : 1;
+        if (now - one.heardNanos > factor * quietNanos
+                || port.wallMicros() > attempt.limitMicros()) {
+            suspect(one);
+        }
+    }
 
-/// Grows with the age of a grant, so that questions do not add to an overload.
-private long pauseNanos(Watched one) {
-long probeNanos = port.limits().probeNanos();
-return Math.clamp((port.nanos() - one.sinceNanos) / 2, probeNanos, 8 * probeNanos);
-}
+    /// Grows with the age of a grant, so that questions do not add to an overload.
+    private long pauseNanos(Watched one) {
+        long probeNanos = port.limits().probeNanos();
+        return Math.clamp((port.nanos() - one.sinceNanos) / 2, probeNanos, 8 * probeNanos);
+    }
 
-private void send(Watched one, GrantMessage.Kind kind) {
+    private void send(Watched one, GrantMessage.Kind kind) {
         port.send(one.grant.attempt().coordinator(), new GrantMessage(kind, one.grant.id(group)));
     }
 

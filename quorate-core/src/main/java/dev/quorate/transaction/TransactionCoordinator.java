@@ -10,7 +10,6 @@ import dev.quorate.types.SlotSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +31,11 @@ public final class TransactionCoordinator {
     private final Map<Long, RunningAttempt> attempts = new LinkedHashMap<>();
     private final Map<Long, RunningAttempt> runs = new HashMap<>();
 
-    /// The last attempts whose outcome is known, with the grants that their commits name. Leaders need not ask the home about these, which may be down or overloaded.
-private final LinkedHashMap<Long, List<GrantId>> ended = new LinkedHashMap<>();
-private final Set<GrantId> releasing = new HashSet<>();
+    /// The last attempts whose outcome is known, with the grants that their commits name. Leaders
+    /// need not ask the home about these, which may be down or overloaded.
+    private final LinkedHashMap<Long, List<GrantId>> ended = new LinkedHashMap<>();
+
+    private final Set<GrantId> releasing = new HashSet<>();
 
     private long lastRun;
     private long seenMicros;
@@ -94,13 +95,16 @@ private final Set<GrantId> releasing = new HashSet<>();
     public void received(NodeId from, GrantMessage message) {
         GrantId grant = message.grant();
         RunningAttempt attempt = attempts.get(grant.attempt());
-        List<GrantId> named = ended.get(grant.attempt()); if (attempt == null ? named != null && !named.contains(grant) : !attempt.mayUse(grant)) {
+        List<GrantId> named = ended.get(grant.attempt());
+        if (attempt == null ? named != null && !named.contains(grant) : !attempt.mayUse(grant)) {
             release(grant);
         } else if (message.kind() == GrantMessage.Kind.PROBE) {
             port.send(
                     from,
                     new GrantMessage(
-                            attempt == null && named == null ? GrantMessage.Kind.GONE : GrantMessage.Kind.RUNNING,
+                            attempt == null && named == null
+                                    ? GrantMessage.Kind.GONE
+                                    : GrantMessage.Kind.RUNNING,
                             grant));
         } else if (attempt != null) {
             attempt.askedToYield(grant);
@@ -171,7 +175,13 @@ private final Set<GrantId> releasing = new HashSet<>();
 
     /// Ends a grant that no commit names. If that fails, its leader asks again.
     void release(GrantId grant) {
-        if (releasing.add(grant)) { port.propose(grant.group(), new Finish(grant), port.limits().requestNanos(), _ -> releasing.remove(grant)); }
+        if (releasing.add(grant)) {
+            port.propose(
+                    grant.group(),
+                    new Finish(grant),
+                    port.limits().requestNanos(),
+                    _ -> releasing.remove(grant));
+        }
     }
 
     long newRun(RunningAttempt attempt) {
@@ -185,10 +195,15 @@ private final Set<GrantId> releasing = new HashSet<>();
     }
 
     /// @param named the grants that its commit has named; null if its outcome is unknown
-void ended(RunningAttempt attempt, @Nullable List<GrantId> named) {
+    void ended(RunningAttempt attempt, @Nullable List<GrantId> named) {
         attempts.remove(attempt.id());
         queue.ended(attempt);
-        if (named != null) { ended.put(attempt.id(), named); } if (ended.size() > ENDED_MAX) { ended.pollFirstEntry(); }
+        if (named != null) {
+            ended.put(attempt.id(), named);
+        }
+        if (ended.size() > ENDED_MAX) {
+            ended.pollFirstEntry();
+        }
     }
 
     void timedOut(List<PendingTransaction> late) {

@@ -9,7 +9,8 @@ package dev.quorate.transaction;
 /// @param keptBytesMax open commits and staged writes of a group, beyond which it grants no write
 ///   lock
 /// @param probeNanos after which a leader asks the coordinator of a grant
-/// @param requestNanos shortest wait for a reply. It is long, because retries would add to an overload; a new leader gets the request at once
+/// @param requestNanos shortest wait for a reply. It is long, because retries would add to an
+///   overload; a new leader gets the request at once
 /// @param graceNanos how long after its deadline an attempt may still learn its outcome
 public record TransactionLimits(
         int batchMax,

@@ -26,9 +26,9 @@ public interface TransactionPort {
     boolean hasLeader(GroupId group);
 
     /// Whether any message of a node has arrived since this time.
-boolean hasHeard(NodeId node, long sinceNanos);
+    boolean hasHeard(NodeId node, long sinceNanos);
 
-/// Whether group 0 has removed a group.
+    /// Whether group 0 has removed a group.
     boolean isRemoved(GroupId group);
 
     /// Why a command may not be in a log; null if it may.

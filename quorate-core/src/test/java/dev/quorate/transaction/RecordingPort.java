@@ -44,7 +44,8 @@ final class RecordingPort implements TransactionPort {
 
     final ArrayDeque<Proposal> proposals = new ArrayDeque<>();
     final List<GrantMessage> messages = new ArrayList<>();
-    long nanos; boolean hearsOthers;
+    long nanos;
+    boolean hearsOthers;
 
     /// The open proposals, such as `Lock g1`.
     List<String> open() {
@@ -83,9 +84,12 @@ final class RecordingPort implements TransactionPort {
         return true;
     }
 
-    @Override public boolean hasHeard(NodeId node, long sinceNanos) { return hearsOthers; }
+    @Override
+    public boolean hasHeard(NodeId node, long sinceNanos) {
+        return hearsOthers;
+    }
 
-@Override
+    @Override
     public boolean isRemoved(GroupId group) {
         return group.value() == 9;
     }

@@ -88,8 +88,12 @@ class TransactionCoordinatorTest {
                 .isEqualTo(20);
         assertThat(done).isEmpty();
         port.next().answer(Verdict.COMMITTED);
-        assertThat(done).containsExactly(new Done(List.of(1L), null)); coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.PROBE, grant));
-assertThat(port.open()).isEmpty(); assertThat(port.messages).as("a slow finish causes no abort").containsExactly(new GrantMessage(GrantMessage.Kind.RUNNING, grant));
+        assertThat(done).containsExactly(new Done(List.of(1L), null));
+        coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.PROBE, grant));
+        assertThat(port.open()).isEmpty();
+        assertThat(port.messages)
+                .as("a slow finish causes no abort")
+                .containsExactly(new GrantMessage(GrantMessage.Kind.RUNNING, grant));
     }
 
     @Test
@@ -164,7 +168,10 @@ assertThat(port.open()).isEmpty(); assertThat(port.messages).as("a slow finish c
         port.proposals.removeLast().grant(20);
         assertThat(runs).extracting(Run::jobs).containsExactly(List.of(2L));
 
-        askToYield(returned); port.next().fail(); assertThat(port.open()).as("one release at a time").containsExactly("Lock g2"); coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.PROBE, returned));
+        askToYield(returned);
+        port.next().fail();
+        assertThat(port.open()).as("one release at a time").containsExactly("Lock g2");
+        coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.PROBE, returned));
         assertThat(port.proposals.getLast().entry()).isEqualTo(new Finish(returned));
         pass(5_000);
         assertThat(String.valueOf(done.getFirst().failure())).contains("TIMEOUT", "g2 is silent");

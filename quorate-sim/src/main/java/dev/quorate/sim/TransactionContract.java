@@ -133,7 +133,7 @@ record TransactionContract(Supplier<StateMachine> machines, List<Command> comman
         require(
                 locked.tickAtMicros() > tick.stampMicros(),
                 "tickAtMicros() counts a locked slot, so the leader would append ticks without"
-                    + " end");
+                        + " end");
     }
 
     private static @Nullable List<StateScan.Row> rows(StateMachine machine) {

@@ -27,7 +27,7 @@ final class BodyScope {
         if (CURRENT.isBound()) {
             throw new IllegalStateException(
                     "transactions and snapshots cannot be nested: use the parameter of the outer"
-                        + " body");
+                            + " body");
         }
     }
 

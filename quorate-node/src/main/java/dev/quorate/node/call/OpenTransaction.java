@@ -108,7 +108,7 @@ final class OpenTransaction implements Transaction {
         if (node.machines() instanceof Services) {
             throw new IllegalStateException(
                     "this node hosts services: pass the service to read and write, instead of"
-                        + " bytes");
+                            + " bytes");
         }
     }
 }

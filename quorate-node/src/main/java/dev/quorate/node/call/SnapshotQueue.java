@@ -80,7 +80,7 @@ public final class SnapshotQueue {
         return BodyScope.rejection(
                 Outcome.Code.TIMEOUT,
                 "no snapshot within the deadline: it needs every group, and snapshots get a tenth"
-                    + " of the time; accept a recent one, or raise the deadline");
+                        + " of the time; accept a recent one, or raise the deadline");
     }
 
     private synchronized @Nullable SharedSnapshot retainRecent(long ageNanosMax) {

@@ -1,16 +1,10 @@
 package dev.quorate.examples;
 
 import dev.quorate.api.MaskedReader;
-import dev.quorate.api.ShardedStateMachine.Copy;
-import dev.quorate.api.StateMachine.Checkpoint;
-import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.api.StateMachine.Remembered;
-import dev.quorate.api.StateMachine.SnapshotWriter;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
 import dev.quorate.service.Services;
-import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -26,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import picocli.CommandLine.Command;
 
 /// The state machine of a [SqlDatabase]: texts by key, for the rows and index entries of
 /// [IndexedTable]s. It passes all other commands to the machine of the service [TableRows], which

@@ -1,12 +1,7 @@
 package dev.quorate.session;
 
-import dev.quorate.api.ShardedStateMachine.Copy;
-import dev.quorate.api.StateMachine.Checkpoint;
-import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.SlotSet;
@@ -17,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import picocli.CommandLine.Command;
 
 /// A machine that records its writes. A command or query is a list of slots, with a text after a
 /// colon.

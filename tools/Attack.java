@@ -144,11 +144,7 @@ final class Attack {
         Scenario ofRaft = Scenario.named(label).orElse(null);
         LongConsumer run =
                 ofRaft == null
-                        ? StoreSimMain.scenarios().stream()
-                                        .filter(one -> one.label().equals(label))
-                                        .findFirst()
-                                        .orElseThrow()
-                                ::run
+                        ? StoreSimMain.scenario(label)::run
                         : ofRaft::run;
         for (String line :
                 Files.readAllLines(

@@ -15,7 +15,8 @@ public sealed interface SlotQuery {
     /// identify it.
     Bytes PREFIX = new BytesWriter().u8(0xFC).text("dev.quorate.tx/1").finish();
 
-    /// Reads locked slots. Any replica that has the grant has their current state.
+    /// Reads locked slots. Any replica that has the grant has their current state, except for rows
+    /// that were staged under it.
     record UnderGrant(GrantId grant, List<Bytes> queries) implements SlotQuery {}
 
     /// First round of a read without locks.

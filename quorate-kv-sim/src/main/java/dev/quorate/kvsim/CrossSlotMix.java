@@ -40,6 +40,7 @@ final class CrossSlotMix {
                     "rename @l @l",
                     "copy @l @l replace",
                     "rename @l @l;lrange @l 0 -1",
+                    "copy @l @l replace;rename @l @l;rpoplpush @l @l",
                     "blpop @l @l 0.05",
                     "eval MOVE 3 @l @l @n",
                     "eval UNDECLARED 1 @l @l @n",

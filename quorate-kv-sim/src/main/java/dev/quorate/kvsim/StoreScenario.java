@@ -42,11 +42,6 @@ public enum StoreScenario implements ApplicationScenario {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// The scenario with this label.
-    public static StoreScenario named(String label) {
-        return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
-    }
-
     @Override
     public void play(SimCluster cluster) {
         playCounting(cluster);

@@ -14,6 +14,11 @@ public final class StoreSimMain {
         SimMain.main(arguments, scenarios());
     }
 
+    /// The scenario with this label.
+    public static ApplicationScenario scenario(String label) {
+        return scenarios().stream().filter(one -> one.label().equals(label)).findFirst().orElseThrow();
+    }
+
     /// The scenarios of this module.
     public static List<ApplicationScenario> scenarios() {
         return Stream.<ApplicationScenario[]>of(

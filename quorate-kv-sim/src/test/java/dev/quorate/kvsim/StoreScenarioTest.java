@@ -73,7 +73,7 @@ class StoreScenarioTest {
                                 line,
                                 () -> {
                                     String[] words = line.split(" +", 3);
-                                    StoreScenario.named(words[0]).run(Long.decode(words[1]));
+                                    StoreSimMain.scenario(words[0]).run(Long.decode(words[1]));
                                 }));
     }
 }

@@ -45,6 +45,7 @@ final class LockedRun extends CachedAccess {
     private final List<CoordinatorInput.Result> results = new ArrayList<>();
     private SlotSet held = SlotSet.NONE;
     private int count;
+    private boolean hasWrittenAhead;
     private volatile CompletableFuture<List<Held>> resumed = new CompletableFuture<>();
 
     LockedRun(
@@ -161,7 +162,8 @@ final class LockedRun extends CachedAccess {
         return grants.holders(one).getFirst();
     }
 
-    /// This node's replica answers if it has applied the grant, else the leader.
+    /// This node's replica answers if it has applied the grant, else the leader. Having the grant
+    /// does not prove that a replica has the rows that were written ahead under it.
     @Override
     void fetch(List<SlotBytes> queries) {
         SlotSet slots = slotsOf(queries);
@@ -173,7 +175,9 @@ final class LockedRun extends CachedAccess {
         queries.forEach(query ->
                 open.computeIfAbsent(grantOf(query.slot()).id(), _ -> new ArrayList<>())
                         .add(query));
-        fetchFrom(open, ReadLevel.LOCAL, LOCAL_TIMEOUT);
+        if (!hasWrittenAhead) {
+            fetchFrom(open, ReadLevel.LOCAL, LOCAL_TIMEOUT);
+        }
         fetchFrom(open, ReadLevel.LINEARIZABLE, LEADER_TIMEOUT);
         if (!open.isEmpty()) {
             String why =
@@ -222,6 +226,7 @@ final class LockedRun extends CachedAccess {
             throw new IllegalStateException("only a transaction that runs alone may write ahead");
         }
         lock(SlotSet.of(slot));
+        hasWrittenAhead = true;
         await(new CoordinatorInput.WriteAhead(run, slot, command, cleanUp));
     }
 

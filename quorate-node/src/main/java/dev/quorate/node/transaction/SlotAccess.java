@@ -41,7 +41,7 @@ public interface SlotAccess {
     long nextMicros();
 
     /// Applies a command before the commit. It may write only rows that no key refers to yet. For
-    /// jobs that run alone.
+    /// jobs that run alone. Later reads that miss the cache see these rows.
     ///
     /// @param cleanUp is applied if the slot's lock ends without committed writes; may be empty
     void writeAhead(int slot, Bytes command, Bytes cleanUp);

@@ -47,6 +47,9 @@ final class CoordinationContext {
     /// Estimate of the present log time.
     long logMicros;
 
+    /// The time to which log time may jump when more nodes compare their clocks.
+    long latestMicros;
+
     MetadataView view = MetadataView.EMPTY;
     long wakeNanos = Long.MAX_VALUE;
 

@@ -70,12 +70,14 @@ public final class Coordinator {
     /// Sets the time and the view for the following methods.
     ///
     /// @param clusterMicros the wall clock, corrected by those of the other nodes
+    /// @param latestMicros the same, but the later clock where the nodes are evenly divided
     /// @param view must also advance with entries that change nothing
-    public void observe(Moment now, long clusterMicros, MetadataView view) {
+    public void observe(Moment now, long clusterMicros, long latestMicros, MetadataView view) {
         context.nanos = now.nanos() - originNanos;
         context.wallMicros = now.wallMicros();
         context.see(view);
         context.logMicros = Math.max(clusterMicros, context.view.stampMicros());
+        context.latestMicros = Math.max(latestMicros, context.logMicros);
     }
 
     /// Begins a call. One that needs no entry finishes before this method returns.

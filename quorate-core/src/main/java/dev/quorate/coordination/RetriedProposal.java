@@ -21,7 +21,7 @@ final class RetriedProposal {
     private static final int BYTES_PER_SECOND = 256 << 10;
 
     /// The attempt that was applied, and the clocks when it was sent.
-    private record Success(Outcome.Applied outcome, Validity sent, long logMicros) {}
+    private record Success(Outcome.Applied outcome, Validity sent, long latestMicros) {}
 
     private final CoordinationContext context;
     private final Bytes entry;
@@ -76,21 +76,21 @@ final class RetriedProposal {
         nextNanos = context.nanos + resendNanos;
         context.wakeAt(nextNanos);
         Validity sent = new Validity(context.nanos, context.wallMicros);
-        long logMicros = context.logMicros;
+        long latestMicros = context.latestMicros;
         attempt =
                 context.send(
                         entry,
                         Math.min(attemptsUntilNanos - context.nanos, ATTEMPT_NANOS_MAX),
-                        outcome -> replied(outcome, sent, logMicros));
+                        outcome -> replied(outcome, sent, latestMicros));
     }
 
-    private void replied(Outcome outcome, Validity sent, long logMicros) {
+    private void replied(Outcome outcome, Validity sent, long latestMicros) {
         open--;
         nextNanos = Math.min(nextNanos, context.nanos + PAUSE_NANOS);
         switch (outcome) {
             case Outcome.Applied applied -> {
                 if (success == null) {
-                    success = new Success(applied, sent, logMicros);
+                    success = new Success(applied, sent, latestMicros);
                 }
             }
             case Outcome.Unknown(String message) -> doubt = message;
@@ -162,7 +162,7 @@ final class RetriedProposal {
     /// started reuses old timestamps.
     Validity earliest(long expiresAtMicros, long lastsNanosMax) {
         Success applied = Objects.requireNonNull(success);
-        long leftMicros = expiresAtMicros - Math.max(applied.logMicros, stampMicros());
+        long leftMicros = expiresAtMicros - Math.max(applied.latestMicros, stampMicros());
         return applied.sent.plus(Math.clamp(leftMicros, 0, lastsNanosMax / 1_000) * 1_000);
     }
 }

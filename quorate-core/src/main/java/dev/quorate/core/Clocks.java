@@ -51,6 +51,7 @@ final class Clocks {
     private long jumpedNanos;
     private long nextNanos;
     private RaftInput.Clock estimate = RaftInput.Clock.UNKNOWN;
+    private long doubtMicros;
     private boolean changed;
 
     Clocks(NodeId self, long heartbeatNanos, Moment now, Turn turn) {
@@ -79,6 +80,12 @@ final class Clocks {
     /// The current estimate.
     RaftInput.Clock estimate() {
         return estimate;
+    }
+
+    /// The correction if the later of two middle clocks is right. Log time jumps there when a further
+    /// node confirms that clock.
+    long latestCorrectionMicros() {
+        return estimate.correctionMicros() + doubtMicros;
     }
 
     /// Detects jumps of the wall clock; called at every step.
@@ -169,7 +176,10 @@ final class Clocks {
         if (2 * known <= peers.size() + 1) {
             return;
         }
-        long middle = middle();
+        long[] offsets = sortedOffsets();
+        long middle = offsets[(known - 1) / 2];
+        long doubt = offsets[known / 2] - middle;
+        doubtMicros = differs(doubt) ? doubt : 0;
         List<NodeId> off = new ArrayList<>();
         if (differs(middle)) {
             off.add(self);
@@ -182,14 +192,14 @@ final class Clocks {
         publish(new RaftInput.Clock(differs(middle) ? middle : 0, off));
     }
 
-    private long middle() {
+    private long[] sortedOffsets() {
         long[] offsets = new long[samples.size() + 1];
         int count = 0;
         for (Sample sample : samples.values()) {
             offsets[++count] = sample.offsetMicros();
         }
         Arrays.sort(offsets);
-        return offsets[count / 2];
+        return offsets;
     }
 
     private void publish(RaftInput.Clock next) {

@@ -179,6 +179,12 @@ public final class NodeCore {
         return clocks.estimate().correctionMicros();
     }
 
+    /// Like [#clockCorrectionMicros], but larger while too few nodes reply to decide between two
+    /// clocks.
+    public long latestClockCorrectionMicros() {
+        return clocks.latestCorrectionMicros();
+    }
+
     /// Status of every replica of this node, for display.
     public List<GroupStatus> groups() {
         List<GroupStatus> all = new ArrayList<>(registry.all().size());

@@ -135,7 +135,7 @@ final class CoordinatedNodes {
         }
 
         Coordinator coordinator() {
-            coordinator.observe(now(), micros(), frozen == null ? view() : frozen);
+            coordinator.observe(now(), micros(), micros(), frozen == null ? view() : frozen);
             return coordinator;
         }
 

@@ -116,6 +116,17 @@ class ClocksTest {
     }
 
     @Test
+    void theLaterOfTwoClocksMayBeRightUntilAThirdNodeReplies() {
+        ask(3, HOUR_MICROS, null);
+        ask(3, HOUR_MICROS, null);
+        assertThat(clocks.estimate().correctionMicros()).isZero();
+        assertThat(clocks.latestCorrectionMicros()).isEqualTo(HOUR_MICROS);
+
+        ask(3, HOUR_MICROS, 0L);
+        assertThat(clocks.latestCorrectionMicros()).isZero();
+    }
+
+    @Test
     void clocksThatDifferALittleAgree() {
         assertThat(ask(3, 499_000L, -499_000L)).isEqualTo(Clock.RIGHT);
     }

@@ -143,7 +143,7 @@ public final class CoordinatorLoop {
     private void observe() {
         // the view first: its log time must not be later than the clocks
         MetadataView view = zero.view();
-        coordinator.observe(now(), zero.nowMicros(), view);
+        coordinator.observe(now(), zero.nowMicros(), zero.latestMicros(), view);
     }
 
     private static Moment now() {

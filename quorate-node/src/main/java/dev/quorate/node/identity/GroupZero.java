@@ -34,6 +34,11 @@ public interface GroupZero {
     /// The wall clock, corrected by the clocks of the other nodes, in microseconds since the epoch.
     long nowMicros();
 
+    /// Like [#nowMicros], but later while too few nodes reply to decide between two clocks.
+    default long latestMicros() {
+        return nowMicros();
+    }
+
     /// Whether this node leads group 0, as far as it has seen.
     boolean leads();
 

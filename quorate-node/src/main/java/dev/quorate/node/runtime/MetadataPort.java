@@ -155,6 +155,12 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
     }
 
     @Override
+    public long latestMicros() {
+        RequestGateway open = gateway;
+        return scheduler().wallMicros() + (open == null ? 0 : open.latestClockCorrectionMicros());
+    }
+
+    @Override
     public boolean leads() {
         ClusterView seen = tracker.view();
         ClusterView.Group metadata = seen.group(GroupId.METADATA);

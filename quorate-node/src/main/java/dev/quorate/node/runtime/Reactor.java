@@ -58,6 +58,7 @@ public final class Reactor implements RequestQueue {
     private volatile @Nullable CoordinatorListener coordinated;
     private volatile List<GroupStatus> groups = List.of();
     private volatile long clockCorrectionMicros;
+    private volatile long latestClockCorrectionMicros;
     private volatile ClusterLoad load = ClusterLoad.UNKNOWN;
     private volatile TransactionStatus transactions = TransactionStatus.NONE;
     private volatile long turnBeganNanos = System.nanoTime();
@@ -145,6 +146,11 @@ public final class Reactor implements RequestQueue {
     @Override
     public long clockCorrectionMicros() {
         return clockCorrectionMicros;
+    }
+
+    @Override
+    public long latestClockCorrectionMicros() {
+        return latestClockCorrectionMicros;
     }
 
     /// The cluster's load, if this node leads group 0; at most a second old.
@@ -250,6 +256,7 @@ public final class Reactor implements RequestQueue {
         if (second) {
             groups = List.copyOf(core.groups());
             clockCorrectionMicros = core.clockCorrectionMicros();
+            latestClockCorrectionMicros = core.latestClockCorrectionMicros();
             load = core.load();
             transactions = core.transactions();
         }

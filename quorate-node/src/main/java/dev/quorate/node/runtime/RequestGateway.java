@@ -64,6 +64,10 @@ public final class RequestGateway {
         return reactor.clockCorrectionMicros();
     }
 
+    long latestClockCorrectionMicros() {
+        return reactor.latestClockCorrectionMicros();
+    }
+
     public Scheduler scheduler() {
         return reactor.scheduler();
     }

@@ -15,6 +15,11 @@ public interface RequestQueue {
     /// Offset from this node's wall clock to the cluster's time.
     long clockCorrectionMicros();
 
+    /// See [dev.quorate.core.NodeCore#latestClockCorrectionMicros].
+    default long latestClockCorrectionMicros() {
+        return clockCorrectionMicros();
+    }
+
     /// The scheduler whose clock measures the deadlines of requests.
     default Scheduler scheduler() {
         return Scheduler.system();

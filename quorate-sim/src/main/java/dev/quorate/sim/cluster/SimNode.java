@@ -511,6 +511,11 @@ public final class SimNode implements SimNetwork.Endpoint {
         return now().wallMicros() + (core == null ? 0 : core.clockCorrectionMicros());
     }
 
+    /// The same by the later clock, where the nodes are evenly divided.
+    public long latestMicros() {
+        return now().wallMicros() + (core == null ? 0 : core.latestClockCorrectionMicros());
+    }
+
     public NodeId id() {
         return id;
     }

@@ -130,7 +130,7 @@ public final class CoordinationProcess {
 
     /// What the process would conclude if it ran now. Its effects follow when it does.
     boolean isHeld(long holding) {
-        coordinator.observe(node.now(), node.clusterMicros(), view());
+        coordinator.observe(node.now(), node.clusterMicros(), node.latestMicros(), view());
         return coordinator.isHeld(holding);
     }
 
@@ -148,7 +148,7 @@ public final class CoordinationProcess {
     }
 
     private void step(Runnable action) {
-        coordinator.observe(node.now(), node.clusterMicros(), view());
+        coordinator.observe(node.now(), node.clusterMicros(), node.latestMicros(), view());
         try {
             action.run();
         } catch (RuntimeException bug) {

@@ -84,6 +84,10 @@ final class RedisModel {
             case "rpoplpush" -> {
                 String moved = reply(List.of("rpop", key));
                 if (old != null) {
+                    // a list that is rotated keeps its expiry, also with one element
+                    if (key.equals(arguments.getFirst())) {
+                        keys.putIfAbsent(key, new Value(List.of(), old.expiryMicros()));
+                    }
                     reply(List.of("lpush", arguments.getFirst(), moved));
                 }
                 yield moved;

@@ -118,10 +118,12 @@ class ClocksTest {
     @Test
     void theLaterOfTwoClocksMayBeRightUntilAThirdNodeReplies() {
         ask(3, HOUR_MICROS, null);
+        pass(1_000_000);
         ask(3, HOUR_MICROS, null);
         assertThat(clocks.estimate().correctionMicros()).isZero();
         assertThat(clocks.latestCorrectionMicros()).isEqualTo(HOUR_MICROS);
 
+        pass(1_000_000);
         ask(3, HOUR_MICROS, 0L);
         assertThat(clocks.latestCorrectionMicros()).isZero();
     }

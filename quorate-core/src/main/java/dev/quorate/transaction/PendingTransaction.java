@@ -8,6 +8,9 @@ import dev.quorate.types.SlotSet;
 
 /// A transaction at its coordinator, over all its attempts.
 final class PendingTransaction {
+    /// From this number on, the locks for undeclared slots are the likely cause of a timeout.
+    private static final int MANY_EXTENSIONS = 20;
+
     final Begin begin;
     final Age age;
     final long sinceNanos;
@@ -22,6 +25,8 @@ final class PendingTransaction {
 
     /// Why it has not ended yet.
     String obstacle = "other transactions use its keys; see `quorate transactions`";
+
+    private int extensions;
 
     PendingTransaction(Begin begin, Age age, long nowNanos) {
         this.begin = begin;
@@ -42,6 +47,12 @@ final class PendingTransaction {
         return readMillis == 0;
     }
 
+    /// Its body uses further slots.
+    void extend(SlotSet more) {
+        slots = slots.union(more);
+        extensions++;
+    }
+
     boolean sharesWith(PendingTransaction other) {
         return family != Begin.ALONE && family == other.family;
     }
@@ -56,10 +67,15 @@ final class PendingTransaction {
     }
 
     Outcome timedOut() {
+        String cause =
+                extensions < MANY_EXTENSIONS
+                        ? obstacle
+                        : "it has locked undeclared keys %d times, with one replicated write each; declare them, or use fewer"
+                                .formatted(extensions);
         return new Outcome.Rejected(
                 Code.TIMEOUT,
                 Retry.LATER,
                 /* leader= */ null,
-                "the transaction has reached its deadline, and has no effect: " + obstacle);
+                "the transaction has reached its deadline, and has no effect: " + cause);
     }
 }

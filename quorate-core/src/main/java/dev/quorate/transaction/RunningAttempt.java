@@ -221,7 +221,7 @@ final class RunningAttempt {
             case Extend more -> {
                 jobs.stream()
                         .filter(job -> job.id() == more.job())
-                        .forEach(job -> job.slots = job.slots.union(more.slots()));
+                        .forEach(job -> job.extend(more.slots()));
                 wanted = wanted.union(more.slots());
                 laterReads = more.reads();
                 phase = Phase.LOCKING;

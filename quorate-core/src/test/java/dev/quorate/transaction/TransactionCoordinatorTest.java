@@ -134,6 +134,20 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void aTimeoutNamesUndeclaredKeysAsItsCause() {
+        lockTwo(0);
+        for (int slot = 100; slot < 140; slot++) {
+            coordinator.take(
+                    new CoordinatorInput.Extend(
+                            runs.getLast().run(), 1, SlotSet.of(slot), List.of()));
+            port.next().grant(slot);
+        }
+        pass(5_000);
+        assertThat(String.valueOf(done.getFirst().failure()))
+                .contains("TIMEOUT", "undeclared keys 40 times");
+    }
+
+    @Test
     void aReaderWhoseGrantHasEndedReadsAgainWithMoreTime() {
         lockTwo(250);
         ran(0);

@@ -2,13 +2,9 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.NodeCore;
-import dev.quorate.storage.Journal;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,30 +48,19 @@ class DeterminismTest {
         return output.lines().filter(line -> line.startsWith("Report[")).toList();
     }
 
-    private static String inAnotherJvm(String... arguments)
-            throws IOException, InterruptedException, URISyntaxException {
-        String classes =
-                String.join(
-                        File.pathSeparator,
-                        placeOf(SimMain.class),
-                        placeOf(Journal.class),
-                        placeOf(NodeCore.class));
+    private static String inAnotherJvm(String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx512m",
                                 "-cp",
-                                classes,
+                                System.getProperty("java.class.path"),
                                 SimMain.class.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
-    }
-
-    private static String placeOf(Class<?> type) throws URISyntaxException {
-        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
     }
 }

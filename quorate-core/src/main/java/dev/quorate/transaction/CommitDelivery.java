@@ -14,9 +14,6 @@ import java.util.Map;
 /// On the leader of a home: finishes the parts of each open commit in their groups, and then closes
 /// it (rule R29). One instance per term.
 public final class CommitDelivery {
-    /// Commits wait this long for others, to share a `Close`.
-    private static final long CLOSE_NANOS = 50_000_000;
-
     private static final int CLOSE_MAX = 4096;
 
     private record Delivery(Attempt attempt, List<Finish> unfinished, long sinceNanos) {}
@@ -74,7 +71,7 @@ public final class CommitDelivery {
         while (!retries.isEmpty()) {
             retries.remove().run();
         }
-        if (isClosing || deliveries.isEmpty()) {
+        if (isClosing || deliveries.isEmpty() || !(isUrgent || isDue(deliveries.values().iterator().next()))) {
             return;
         }
         List<Delivery> finished =
@@ -82,8 +79,7 @@ public final class CommitDelivery {
                         .filter(one -> one.unfinished().isEmpty())
                         .limit(CLOSE_MAX)
                         .toList();
-        if (!finished.isEmpty()
-                && (isUrgent || port.nanos() - finished.getFirst().sinceNanos() >= CLOSE_NANOS)) {
+        if (!finished.isEmpty() && (isUrgent || isDue(finished.getFirst()))) {
             isClosing = true;
             port.propose(
                     group,
@@ -91,6 +87,10 @@ public final class CommitDelivery {
                     port.limits().requestNanos(),
                     _ -> isClosing = false);
         }
+    }
+
+    private boolean isDue(Delivery delivery) {
+        return port.nanos() - delivery.sinceNanos() >= port.limits().closeNanos();
     }
 
     /// The oldest open commits.

@@ -36,6 +36,12 @@ public record TransactionLimits(
                     2_000_000_000,
                     2_000_000_000);
 
+    /// How long an open commit waits for others, to share a `Close`. With a short time, a few
+    /// transactions spread over many groups would each pay for one more entry.
+    long closeNanos() {
+        return 5 * probeNanos;
+    }
+
     /// How long to wait for a reply after earlier requests took this long without success.
     long timeoutNanos(long spentNanos) {
         return Math.clamp(spentNanos, requestNanos, 4 * requestNanos);

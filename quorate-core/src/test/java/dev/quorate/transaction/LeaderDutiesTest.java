@@ -109,6 +109,21 @@ class LeaderDutiesTest {
     }
 
     @Test
+    void commitsThatAreFarApartShareOneClose() {
+        CommitDelivery delivery = new CommitDelivery(GROUP, table, port);
+        for (int id = 1; id <= 3; id++) {
+            Finish part = new Finish(new GrantId(new GroupId(3), id, id, 1));
+            delivery.changed(new LockEvent.Opened(new Commit(attempt(id, 0), 1, List.of(part))));
+            port.next().answer(Verdict.DONE);
+            delivery.tick(false);
+            assertThat(port.open()).isEmpty();
+            port.nanos += 200_000_000;
+        }
+        delivery.tick(false);
+        assertThat(port.next().entry()).isEqualTo(new TransactionEntry.Close(List.of(1L, 2L, 3L)));
+    }
+
+    @Test
     void waitersFollowTheReleasingEntryWritesFirstAndThenByAge() {
         Grant holder = grant(0);
         LockGate<String> gate = new LockGate<>(table);

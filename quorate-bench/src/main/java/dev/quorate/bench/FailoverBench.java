@@ -8,12 +8,9 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.PidFile;
 import dev.quorate.app.cluster.ReadyFile;
-import dev.quorate.types.KeySlot;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,11 +54,7 @@ public final class FailoverBench extends ClusterBench {
 
     @Override
     void measure(List<ReadyFile.Node> nodes) throws IOException {
-        List<String> addresses = nodes.stream().map(ReadyFile.Node::redis).toList();
-        List<GroupWriter> writers = new ArrayList<>();
-        for (int group = 0; group < groups(); group++) {
-            writers.add(new GroupWriter(addresses, keyOf(group)));
-        }
+        List<GroupWriter> writers = GroupWriter.forEachGroup(nodes, groups());
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 writers.forEach(threads::execute);
@@ -134,17 +127,6 @@ public final class FailoverBench extends ClusterBench {
             return report.ready() && report.leaderless() == 0;
         } catch (IOException notYet) {
             return false;
-        }
-    }
-
-    /// A key of a group, as vShards are distributed at first.
-    private String keyOf(int group) {
-        for (int i = 0; ; i++) {
-            String key = "key:" + i;
-            int vshard = KeySlot.vshardOf(key.getBytes(StandardCharsets.US_ASCII)).value();
-            if (vshard % groups() == group) {
-                return key;
-            }
         }
     }
 }

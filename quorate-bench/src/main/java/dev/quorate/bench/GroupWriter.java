@@ -1,5 +1,8 @@
 package dev.quorate.bench;
 
+import java.util.stream.IntStream;
+import dev.quorate.types.KeySlot;
+import dev.quorate.app.cluster.ReadyFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +34,23 @@ final class GroupWriter implements Runnable, AutoCloseable {
     GroupWriter(List<String> addresses, String key) {
         this.addresses = addresses;
         command = ("SET " + key + " value\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /// One writer for each group of a new cluster.
+    static List<GroupWriter> forEachGroup(List<ReadyFile.Node> nodes, int groups) {
+        List<String> addresses = nodes.stream().map(ReadyFile.Node::redis).toList();
+        return IntStream.range(0, groups)
+                .mapToObj(group -> new GroupWriter(addresses, keyOf(group, groups)))
+                .toList();
+    }
+
+    private static String keyOf(int group, int groups) {
+        for (int i = 0; ; i++) {
+            String key = "key:" + i;
+            if (KeySlot.vshardOf(key.getBytes(StandardCharsets.US_ASCII)).value() % groups == group) {
+                return key;
+            }
+        }
     }
 
     @Override

@@ -161,15 +161,20 @@ public final class TransactionBench extends ClusterBench {
             }
             Stream.of(PlainLoad.UNIFORM, PlainLoad.OF_100, PlainLoad.HOT)
                     .forEach(load -> runs.add(new Run("quorate", nodes, load, clients)));
-            Stream.of(PlainLoad.SET, PlainLoad.UNIFORM)
-                    .forEach(load -> runs.add(new Run("quorate", nodes, load, 1)));
+            List<Run> single =
+                    Stream.of(PlainLoad.SET, PlainLoad.UNIFORM)
+                            .map(load -> new Run("quorate", nodes, load, 1))
+                            .toList();
             say("warming up ...");
+            Duration part = Duration.ofSeconds(warmUpSeconds).dividedBy(24);
             for (int pass = 0; pass < 3; pass++) {
-                runs.forEach(run ->
-                        timed(run, Duration.ZERO, Duration.ofSeconds(warmUpSeconds).dividedBy(24)));
+                Stream.concat(runs.stream(), single.stream())
+                        .forEach(run -> timed(run, Duration.ZERO, part));
             }
             say("system    load      clients  requests/s   p50 us   p99 us cpu us/op errors");
             alternate(runs);
+            // latencies follow the noise of the machine most, so they take turns every second
+            alternate(single, rounds * seconds, Duration.ZERO, Duration.ofSeconds(1));
         }
         fill(nodes.getFirst().plain(), PlainLoad.LMOVE_10, 10);
         fill(nodes.getFirst().plain(), PlainLoad.LMOVE_1M, 1_000_000);
@@ -180,11 +185,15 @@ public final class TransactionBench extends ClusterBench {
         killCoordinator(nodes);
     }
 
-    /// Every second round runs backwards, so that a change of the machine's speed affects all.
     private void alternate(List<Run> runs) {
-        for (int round = 0; round < rounds; round++) {
+        alternate(runs, rounds, SETTLE, Duration.ofSeconds(seconds));
+    }
+
+    /// Every second round runs backwards, so that a change of the machine's speed affects all.
+    private void alternate(List<Run> runs, int times, Duration before, Duration measured) {
+        for (int round = 0; round < times; round++) {
             (round % 2 == 0 ? runs : runs.reversed())
-                    .forEach(run -> add(timed(run, SETTLE, Duration.ofSeconds(seconds))));
+                    .forEach(run -> add(timed(run, before, measured)));
         }
     }
 
@@ -232,21 +241,26 @@ public final class TransactionBench extends ClusterBench {
     }
 
     /// Kills a node whose clients hold locks. On the others, transfers wait for these locks, and
-    /// plain writes mostly for the elections.
+    /// cluster clients only for the elections.
     private void killCoordinator(List<ReadyFile.Node> nodes) {
-        List<ReadyFile.Node> others = nodes.subList(1, nodes.size());
+        List<GroupWriter> writers = GroupWriter.forEachGroup(nodes, groups());
         try (PlainClients _ = new Run("", nodes.subList(0, 1), PlainLoad.OF_100, 16).start();
-                PlainClients transfers = new Run("", others, PlainLoad.OF_100, 16).start();
-                PlainClients writes = new Run("", others, PlainLoad.SET, 16).start()) {
+                PlainClients transfers =
+                        new Run("", nodes.subList(1, nodes.size()), PlainLoad.OF_100, 16).start()) {
+            writers.forEach(Thread::startVirtualThread);
             UsageMeter.pause(SETTLE);
+            writers.forEach(GroupWriter::measure);
             ProcessHandle.of(nodes.getFirst().pid()).ifPresent(ProcessHandle::destroyForcibly);
             UsageMeter.pause(FAILOVER_MAX);
             double transferMillis = transfers.take().latency().getMaxValue() / 1e6;
-            double writeMillis = writes.take().latency().getMaxValue() / 1e6;
+            double failoverMillis =
+                    writers.stream().mapToLong(GroupWriter::longestNanos).max().orElseThrow() / 1e6;
             say(
-                    "after kill -9 the slowest transfer took %.0f ms, the slowest write %.0f ms"
-                            .formatted(transferMillis, writeMillis));
-            lockedRatio = transferMillis / writeMillis;
+                    "after kill -9 the slowest transfer took %.0f ms, the failover %.0f ms"
+                            .formatted(transferMillis, failoverMillis));
+            lockedRatio = transferMillis / failoverMillis;
+        } finally {
+            writers.forEach(GroupWriter::close);
         }
     }
 

@@ -1,8 +1,7 @@
 package dev.quorate.bench;
 
-import java.util.stream.IntStream;
-import dev.quorate.types.KeySlot;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.types.KeySlot;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A client that writes one key all the time, and measures how long it had to wait for a success.
@@ -47,7 +47,8 @@ final class GroupWriter implements Runnable, AutoCloseable {
     private static String keyOf(int group, int groups) {
         for (int i = 0; ; i++) {
             String key = "key:" + i;
-            if (KeySlot.vshardOf(key.getBytes(StandardCharsets.US_ASCII)).value() % groups == group) {
+            if (KeySlot.vshardOf(key.getBytes(StandardCharsets.US_ASCII)).value() % groups
+                    == group) {
                 return key;
             }
         }

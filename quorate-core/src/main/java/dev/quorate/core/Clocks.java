@@ -82,8 +82,8 @@ final class Clocks {
         return estimate;
     }
 
-    /// The correction if the later of two middle clocks is right. Log time jumps there when a further
-    /// node confirms that clock.
+    /// The correction if the later of two middle clocks is right. Log time jumps there when a
+    /// further node confirms that clock.
     long latestCorrectionMicros() {
         return estimate.correctionMicros() + doubtMicros;
     }

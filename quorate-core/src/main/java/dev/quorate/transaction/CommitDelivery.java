@@ -71,7 +71,9 @@ public final class CommitDelivery {
         while (!retries.isEmpty()) {
             retries.remove().run();
         }
-        if (isClosing || deliveries.isEmpty() || !(isUrgent || isDue(deliveries.values().iterator().next()))) {
+        if (isClosing
+                || deliveries.isEmpty()
+                || !(isUrgent || isDue(deliveries.values().iterator().next()))) {
             return;
         }
         List<Delivery> finished =

@@ -16,7 +16,10 @@ public final class StoreSimMain {
 
     /// The scenario with this label.
     public static ApplicationScenario scenario(String label) {
-        return scenarios().stream().filter(one -> one.label().equals(label)).findFirst().orElseThrow();
+        return scenarios().stream()
+                .filter(one -> one.label().equals(label))
+                .findFirst()
+                .orElseThrow();
     }
 
     /// The scenarios of this module.

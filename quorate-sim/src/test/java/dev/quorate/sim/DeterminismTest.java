@@ -48,7 +48,8 @@ class DeterminismTest {
         return output.lines().filter(line -> line.startsWith("Report[")).toList();
     }
 
-    private static String inAnotherJvm(String... arguments) throws IOException, InterruptedException {
+    private static String inAnotherJvm(String... arguments)
+            throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
                         List.of(

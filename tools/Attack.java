@@ -142,13 +142,10 @@ final class Attack {
 
     private void simulateOne(String label, long firstSeed, int seeds) throws IOException {
         Scenario ofRaft = Scenario.named(label).orElse(null);
-        LongConsumer run =
-                ofRaft == null
-                        ? StoreSimMain.scenario(label)::run
-                        : ofRaft::run;
+        LongConsumer run = ofRaft == null ? StoreSimMain.scenario(label)::run : ofRaft::run;
+        String module = ofRaft == null ? "quorate-kv-sim" : "quorate-sim";
         for (String line :
-                Files.readAllLines(
-                        Path.of("../quorate-kv-sim/src/test/resources/regressions.txt"))) {
+                Files.readAllLines(Path.of("..", module, "src/test/resources/regressions.txt"))) {
             String[] words = line.split(" +", 3);
             if (words[0].equals(label)) {
                 play(label, run, Long.decode(words[1]));

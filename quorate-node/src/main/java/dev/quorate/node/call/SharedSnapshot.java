@@ -15,7 +15,6 @@ import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -53,13 +52,7 @@ final class SharedSnapshot {
         id = node.scheduler().randomId();
         takenNanos = node.scheduler().nanos();
         masks = SlotSet.ALL.byGroup(vshard -> locked.groupOf(vshard.value() * KeySlot.PER_VSHARD));
-        masks.forEach((group, mask) ->
-                anchors.put(
-                        group,
-                        mask.vshards().stream()
-                                .map(vshard -> vshard.value() * KeySlot.PER_VSHARD)
-                                .max(Comparator.comparingLong(locked::stampOf))
-                                .orElseThrow()));
+        masks.forEach((group, mask) -> anchors.put(group, lockedLast(mask, locked)));
         Bytes open = new ViewRequest.Open(id).encode();
         Iterator<Bytes> opened =
                 locked.read(
@@ -72,6 +65,18 @@ final class SharedSnapshot {
                 views.add(group);
             }
         }
+    }
+
+    /// A slot of the latest lock on these slots of one group. A lock may cover any part of a
+    /// vShard.
+    private static int lockedLast(SlotSet mask, SlotAccess locked) {
+        int last = mask.first();
+        for (SlotSet rest = mask; !rest.isEmpty(); ) {
+            int slot = rest.first();
+            last = locked.stampOf(slot) > locked.stampOf(last) ? slot : last;
+            rest = rest.minus(locked.lockedWith(slot));
+        }
+        return last;
     }
 
     long takenNanos() {

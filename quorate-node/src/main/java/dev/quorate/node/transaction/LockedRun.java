@@ -216,6 +216,11 @@ final class LockedRun extends CachedAccess {
     }
 
     @Override
+    public SlotSet lockedWith(int slot) {
+        return grantOf(slot).slots();
+    }
+
+    @Override
     public GroupId groupOf(int slot) {
         return grantOf(slot).id().group();
     }

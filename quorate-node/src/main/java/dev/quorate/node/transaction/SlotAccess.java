@@ -33,6 +33,11 @@ public interface SlotAccess {
     /// other entry of their group has it.
     long stampOf(int slot);
 
+    /// Slots that were locked by the same entry as this one, which is among them.
+    default SlotSet lockedWith(int slot) {
+        return SlotSet.of(slot);
+    }
+
     /// The group that has a slot.
     GroupId groupOf(int slot);
 

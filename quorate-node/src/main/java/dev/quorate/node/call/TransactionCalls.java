@@ -37,6 +37,13 @@ public final class TransactionCalls {
     /// The runner ends each job soon after its deadline; this covers a node that has failed.
     private static final Duration GRACE = Duration.ofSeconds(30);
 
+    private static final Outcome.Rejected LATE =
+            new Outcome.Rejected(
+                    Outcome.Code.TIMEOUT,
+                    Outcome.Retry.NOW,
+                    null,
+                    "the deadline passed before the transaction began; choose a longer one");
+
     private final ClientNode node;
     private final List<String> hosted;
 
@@ -192,6 +199,10 @@ public final class TransactionCalls {
 
         private void submit(TransactionJob.Mode mode) {
             if (result.isDone()) {
+                return;
+            }
+            if (node.scheduler().nanos() - endNanos >= 0) {
+                result.completeExceptionally(new RejectedException(LATE));
                 return;
             }
             CompletableFuture<R> job =

@@ -10,6 +10,7 @@ module dev.quorate.core {
     exports dev.quorate.core;
     exports dev.quorate.metadata;
     exports dev.quorate.placement;
+    exports dev.quorate.query;
     exports dev.quorate.raft;
     exports dev.quorate.service;
     exports dev.quorate.types;
@@ -23,6 +24,10 @@ module dev.quorate.core {
     exports dev.quorate.enrolment to
             dev.quorate.node;
     exports dev.quorate.feed to
+            dev.quorate.node,
+            dev.quorate.sim;
+    exports dev.quorate.gather to
+            dev.quorate.kv,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.lane to

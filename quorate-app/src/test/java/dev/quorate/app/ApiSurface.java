@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ApiSurface {
     private static final String OURS = "dev.quorate.";
     private static final Set<String> PACKAGES =
-            Set.of("api", "types", "service", "node", "node.config", "node.coordination");
+            Set.of("api", "types", "service", "query", "node", "node.config", "node.coordination");
 
     /// What the manuals and examples use outside these packages.
     private static final Set<String> CLASSES =
@@ -26,6 +26,7 @@ final class ApiSurface {
                     "kv.KeyWatch",
                     "kv.KvStateMachines",
                     "node.directory.StartRefused",
+                    "sim.OperationContract",
                     "sim.ServiceSimulation",
                     "sim.StateMachineContract",
                     "transport.JoinToken");

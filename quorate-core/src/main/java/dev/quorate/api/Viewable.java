@@ -2,6 +2,8 @@ package dev.quorate.api;
 
 /// A [StateMachine] that can be read as of one moment while it applies further commands. Optional.
 ///
+/// Queries over many vShards read views on threads of their own, so they do not delay writes.
+///
 /// A snapshot of the cluster opens a view of each group and releases its locks at once, if the
 /// views are [MaskedReader]s.
 ///
@@ -11,6 +13,6 @@ public interface Viewable<V extends AutoCloseable> {
     /// must be cheap.
     ///
     /// The view is immutable and thread-safe. It stays valid when vShards are removed and after
-    /// [StateMachine#restore], and is closed before its machine.
+    /// [StateMachine#restore], and is closed before its machine, on any thread.
     V view();
 }

@@ -420,9 +420,10 @@ public final class NodeCore {
             // a refused request is answered separately; a refused Raft message counts as lost, and
             // the shell has logged it
             case PeerMessage.Refusal _ -> {}
-            // handled by the shell: failure detector and transport
+            // handled by the shell: failure detector, queries and transport
             case PeerMessage.AnswerPart _,
                     PeerMessage.Gossip _,
+                    PeerMessage.QueryFrame _,
                     PeerMessage.OwnAddress _,
                     PeerMessage.PeerAddress _ -> {}
         }

@@ -3,9 +3,14 @@ package dev.quorate.lane;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.gather.SharedView;
+import dev.quorate.gather.ViewBorrower;
+import dev.quorate.query.GroupState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +29,18 @@ final class MachineViews {
     /// How long a node counts as one that takes snapshots.
     private static final long TAKER_MICROS = 30_000_000;
 
+    /// The holder of the views that the lane itself uses.
+    private static final Runnable LANE = MachineViews::ignoreRevocation;
+
     private final StateMachine machine;
     private final LinkedHashMap<Long, View> views = new LinkedHashMap<>();
     // when each node last took a snapshot
     private final Map<NodeId, Long> takers = new TreeMap<>();
-    private @Nullable Exception closeFailure;
+    // all views that are open, for snapshots or queries
+    private final List<SharedView> shared = new ArrayList<>();
+    private volatile @Nullable Exception closeFailure;
 
-    private record View(AutoCloseable resource, MaskedReader reader, long usedMicros) {}
+    private record View(SharedView resource, MaskedReader reader, long usedMicros) {}
 
     MachineViews(StateMachine machine) {
         this.machine = machine;
@@ -48,6 +58,7 @@ final class MachineViews {
                 takers.put(by, nowMicros);
                 yield new BytesWriter().i32(takers.size()).finish();
             }
+            case ViewRequest.Lend _ -> throw new IllegalArgumentException("see lend()");
             case ViewRequest.ReadLocked read -> readLocked(read, context);
             case ViewRequest.Read read -> {
                 View view = use(read.snapshot(), nowMicros);
@@ -73,9 +84,9 @@ final class MachineViews {
         if (!(machine instanceof Viewable<?> viewable)) {
             return false;
         }
-        AutoCloseable view = viewable.view();
-        if (!(view instanceof MaskedReader reader)) {
-            release(view);
+        SharedView view = share(viewable);
+        if (!(view.view() instanceof MaskedReader reader)) {
+            view.release(LANE);
             return false;
         }
         if (views.size() == VIEWS_MAX) {
@@ -108,22 +119,48 @@ final class MachineViews {
     private void end(long snapshot) {
         View view = views.remove(snapshot);
         if (view != null) {
-            release(view.resource());
+            view.resource().release(LANE);
         }
     }
 
-    private void release(AutoCloseable view) {
-        try {
-            view.close();
-        } catch (Exception failure) {
-            closeFailure = failure;
+    private static void ignoreRevocation() {
+        // the lane itself revokes, and does not read meanwhile
+    }
+
+    private SharedView share(Viewable<?> viewable) {
+        SharedView view = new SharedView(viewable.view(), failure -> closeFailure = failure);
+        view.hold(LANE);
+        shared.removeIf(SharedView::isClosed);
+        shared.add(view);
+        return view;
+    }
+
+    /// Serves a query of this node with a view, or with the machine itself.
+    ///
+    /// @return false if this replica does not have the view of the query's snapshot
+    boolean lend(ViewBorrower borrower, VShardSet mask, GroupState state) {
+        if (borrower.snapshot() != 0) {
+            View view = use(borrower.snapshot(), state.context().nowMicros());
+            if (view != null) {
+                borrower.lend(view.resource(), mask);
+            }
+            return view != null;
         }
+        if (machine instanceof Viewable<?> viewable && !borrower.needsMachine()) {
+            SharedView view = share(viewable);
+            borrower.lend(view, mask);
+            view.release(LANE);
+        } else {
+            borrower.read(state, mask);
+        }
+        return true;
     }
 
     /// Closes the views that have expired. The wall clock may jump either way.
     ///
     /// @throws IllegalStateException if a view has not closed cleanly since the last call
     void endIdle(long nowMicros) {
+        shared.removeIf(SharedView::isClosed);
 
         while (!views.isEmpty()
                 && Math.abs(nowMicros - views.firstEntry().getValue().usedMicros()) > IDLE_MICROS) {
@@ -136,8 +173,13 @@ final class MachineViews {
         }
     }
 
-    /// Closes all views, before their machine.
-    void close() {
-        List.copyOf(views.keySet()).forEach(this::end);
+    /// Closes all views, before their machine; those that queries read, when these have stopped.
+    ///
+    /// @return whether all are closed
+    boolean revoke() {
+        views.clear();
+        shared.forEach(SharedView::revoke);
+        shared.removeIf(SharedView::isClosed);
+        return shared.isEmpty();
     }
 }

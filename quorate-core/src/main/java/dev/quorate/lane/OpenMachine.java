@@ -17,7 +17,10 @@ import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class OpenMachine {
     private long beginsMicros;
     private LogPosition applied;
     private long appliedMicros;
+    private long openedIndex;
     private long flushed;
     private long reportedDurable;
     private boolean isFlushing;
@@ -74,6 +78,7 @@ final class OpenMachine {
         exports = new MachineExports(machine, copies::close);
         views = new MachineViews(machine);
         flushed = machine.durableApplied();
+        openedIndex = flushed;
         // the term of the last durable entry is known only if that is the log's beginning;
         // otherwise the entry itself brings it, when it is applied again
         boolean isBeginning = beginsMicros > 0 && flushed == begins.index();
@@ -158,6 +163,12 @@ final class OpenMachine {
     /// The last applied entry; with term 0 if it was applied before the machine was opened.
     LogPosition applied() {
         return applied;
+    }
+
+    /// Whether the state has entries that were not passed to it since it was opened, so that its
+    /// log time is not known yet.
+    boolean isReplaying() {
+        return applied.index() < openedIndex || (openedIndex > 0 && applied.term() == 0);
     }
 
     /// The log time of that entry.
@@ -246,12 +257,22 @@ final class OpenMachine {
         return !shards.isReadable(sharded.vshardsOfQuery(query.query()), query::isFirstOwner);
     }
 
-    /// Closes the machine.
+    /// Those of these vShards that the group may read now (rule Q1).
+    VShardSet readable(VShardSet vshards, Query query) {
+        BitSet mask = new BitSet();
+        for (VShardId vshard : vshards.toList()) {
+            mask.set(
+                    vshard.value(),
+                    sessions.shards().isReadable(List.of(vshard), query::isFirstOwner));
+        }
+        return VShardSet.of(mask);
+    }
+
+    /// Closes the machine, after its views.
     void close() {
         copies.close();
         exports.close();
         digests.reset();
-        views.close();
         machine.close();
     }
 
@@ -277,6 +298,7 @@ final class OpenMachine {
             savedAtBytes = appliedBytes;
         }
         flushed = meta.index();
+        openedIndex = 0;
         reportedDurable = flushed;
     }
 

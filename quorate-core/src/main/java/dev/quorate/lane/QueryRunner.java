@@ -3,10 +3,13 @@ package dev.quorate.lane;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.backup.LaneQuery;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
+import dev.quorate.gather.ViewBorrower;
+import dev.quorate.query.GroupState;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.transaction.GrantId;
 import dev.quorate.transaction.SlotQuery;
@@ -14,6 +17,7 @@ import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +41,17 @@ final class QueryRunner {
     private final LaneLog log;
     private final Map<GroupId, List<Query>> waiting = new TreeMap<>();
     private final TreeSet<GroupId> changed = new TreeSet<>();
+    private volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
     private int waitingCount;
     private long repeatAtNanos;
 
     QueryRunner(Completions completions, LaneLog log) {
         this.completions = completions;
         this.log = log;
+    }
+
+    void lendViewsTo(ViewBorrower.Directory directory) {
+        borrowers = directory;
     }
 
     /// Answers a query from an open machine, now or later.
@@ -150,6 +159,9 @@ final class QueryRunner {
                         query.asOfMicros());
         try {
             if (ViewRequest.isOne(query.query())) {
+                if (ViewRequest.decode(query.query()) instanceof ViewRequest.Lend(long ticket)) {
+                    return lend(borrowers.find(ticket), new LaneState(open, query, context));
+                }
                 Bytes reply = open.views().answer(query.query(), context);
                 completions.post(new NodeInput.Answered(query.requestId(), query.group(), reply));
                 return true;
@@ -174,15 +186,7 @@ final class QueryRunner {
             if (answer == null) {
                 refuse(query, Code.QUERY_FAILED, "its state machine returned null");
             } else {
-                completions.post(
-                        isRepeated
-                                ? new NodeInput.Answered(
-                                        query.requestId(),
-                                        query.group(),
-                                        answer,
-                                        open.applied(),
-                                        open.appliedMicros())
-                                : new NodeInput.Answered(query.requestId(), query.group(), answer));
+                post(query, open, answer, isRepeated);
             }
         } catch (NotYet _) {
             return false;
@@ -193,6 +197,68 @@ final class QueryRunner {
             // a query changes no state, so the machine stays open, also after a stack overflow
             log.warn("Query failed in the state machine of " + query.group(), failure);
             refuse(query, Code.QUERY_FAILED, "its state machine threw " + failure);
+        }
+        return true;
+    }
+
+    private void post(Query query, OpenMachine open, Bytes answer, boolean isRepeated) {
+        completions.post(
+                isRepeated
+                        ? new NodeInput.Answered(
+                                query.requestId(),
+                                query.group(),
+                                answer,
+                                open.applied(),
+                                open.appliedMicros())
+                        : new NodeInput.Answered(query.requestId(), query.group(), answer));
+    }
+
+    private record LaneState(OpenMachine open, Query query, QueryContext context)
+            implements GroupState {
+        @Override
+        public StateMachine machine() {
+            return open.machine();
+        }
+
+        @Override
+        public VShardSet readable() {
+            return open.readable(VShardSet.ALL, query);
+        }
+    }
+
+    /// Determines the mask and opens the view in one step, so that no move comes between them. The
+    /// mask of a snapshot was fixed by its locks.
+    private boolean lend(@Nullable ViewBorrower borrower, LaneState state) {
+        Query query = state.query();
+        OpenMachine open = state.open();
+        if (borrower == null) {
+            refuse(query, Code.NOT_LEADER, "its replica is on another node");
+            return true;
+        }
+        VShardSet mask =
+                borrower.snapshot() != 0
+                        ? borrower.vshards()
+                        : open.readable(borrower.vshards(), query);
+        MachineLocks locks = open.locks();
+        boolean isLocked =
+                locks != null
+                        && ((locks.hasEvents() && query.closedMicros() > 0)
+                                || locks.holdsBack(
+                                        mask, query.appliedIndex(), query.closedMicros()));
+        if (isLocked || open.isReplaying()) {
+            return false;
+        }
+        if (mask.isEmpty() || open.views().lend(borrower, mask, state)) {
+            // the receipt needs the position of this state, which the core may not have seen yet
+            completions.post(
+                    new NodeInput.Answered(
+                            query.requestId(),
+                            query.group(),
+                            mask.bits(),
+                            open.applied(),
+                            open.appliedMicros()));
+        } else {
+            refuse(query, Code.NOT_LEADER, "this replica does not have the view of the snapshot");
         }
         return true;
     }

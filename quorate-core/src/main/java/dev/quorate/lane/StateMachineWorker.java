@@ -17,6 +17,7 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeEffect.Restore;
 import dev.quorate.core.NodeEffect.TakeSnapshot;
 import dev.quorate.core.NodeInput;
+import dev.quorate.gather.ViewBorrower;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -54,6 +55,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private final InspectionRunner inspections;
     private final long flushEveryNanos;
     private final Map<GroupId, OpenMachine> machines = new TreeMap<>();
+    private final ClosingMachines closing = new ClosingMachines();
     private final Set<GroupId> failed = new TreeSet<>();
     // groups whose machine lost undurable state, with the effect that reopens it; closed until the
     // core sends the next Open
@@ -112,6 +114,11 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         flushAtNanos = firstFlushNanos;
     }
 
+    /// Lets the queries of this node borrow views. Any thread.
+    public void lendViewsTo(ViewBorrower.Directory borrowers) {
+        queries.lendViewsTo(borrowers);
+    }
+
     /// Why the machines cannot be flushed; empty if they can. Any thread.
     @Override
     public String trouble() {
@@ -127,6 +134,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
         inspections.at(now);
+        if (!closing.isEmpty()) {
+            closing.advance(this::execute);
+        }
         ForStateMachine effect = queue.poll();
         if (effect != null) {
             execute(effect, queue);
@@ -144,11 +154,15 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             flushAtNanos = now.nanos() + FULL_RETRY_NANOS;
             waitNanos = Math.min(waitNanos, FULL_RETRY_NANOS);
         }
+        if (!closing.isEmpty()) {
+            waitNanos = Math.min(waitNanos, ClosingMachines.POLL_NANOS);
+        }
         return Math.min(waitNanos, inspections.advance());
     }
 
     @Override
     public void close(Moment now) {
+        closing.advance(this::execute); // the queries of the node have ended
         flush(dirty(), OpenMachine::flush);
         machines.forEach(this::close);
         machines.clear();
@@ -156,6 +170,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     /// @param queue what follows the effect: some of it may be executed with it
     private void execute(ForStateMachine effect, Queue<ForStateMachine> queue) {
+        if (closing.defers(effect)) {
+            return;
+        }
         ArrayDeque<ForStateMachine> waiting = full.get(effect.group());
         if (waiting != null && !waiting.isEmpty()) {
             if (effect instanceof Drop) {
@@ -176,7 +193,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 case NodeEffect.Suspend(GroupId group, String cause) -> suspend(group, cause);
                 case TakeSnapshot(GroupId group) -> takeSnapshot(group);
                 case Restore(GroupId group, SnapshotMeta meta) -> restore(group, meta);
-                case Drop(GroupId group) -> drop(group);
+                case Drop drop -> drop(drop);
             }
         } catch (StorageFull failure) {
             diskFull(effect.group(), failure).add(effect);
@@ -289,6 +306,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (before != null) {
             close(group, before);
             reopening.put(group, before.reopening());
+            if (closing.defers(asked)) {
+                return;
+            }
         }
         Open open = reopening.getOrDefault(group, asked);
         OpenMachine machine = newMachine(open);
@@ -421,15 +441,21 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
     }
 
-    private void drop(GroupId group) {
+    private void drop(Drop asked) {
+        GroupId group = asked.group();
         OpenMachine open = machines.remove(group);
+        if (open != null && !open.views().revoke()) {
+            // it is opened again to be destroyed
+            close(group, open);
+            if (closing.defers(asked)) {
+                return;
+            }
+            open = null;
+        }
         failed.remove(group);
         reopening.remove(group);
         queries.refuseWaiting(group, "its replica was removed from this node");
         try {
-            if (open != null) {
-                open.views().close();
-            }
             StateMachine machine = open == null ? create(group) : open.machine();
             try (machine) {
                 machine.destroy();
@@ -536,6 +562,10 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private void close(GroupId group, OpenMachine open) {
         queries.refuseWaiting(group, "its state machine was closed on this node");
+        closing.close(group, open.views(), () -> closeUnread(open));
+    }
+
+    private void closeUnread(OpenMachine open) {
         try {
             open.close();
         } catch (RuntimeException failure) {

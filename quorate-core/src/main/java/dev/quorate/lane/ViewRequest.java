@@ -34,6 +34,10 @@ public sealed interface ViewRequest {
     /// present.
     record Announce(NodeId by) implements ViewRequest {}
 
+    /// Lends a view to a query of this node ([dev.quorate.gather.ViewBorrower]). The reply is the
+    /// bits of the mask. Needs no cluster version, since it does not leave the node.
+    record Lend(long ticket) implements ViewRequest {}
+
     /// Encodes the request.
     default Bytes encode() {
         BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
@@ -45,6 +49,7 @@ public sealed interface ViewRequest {
             case Renew(long snapshot) -> out.u8(3).i64(snapshot);
             case Close(long snapshot) -> out.u8(4).i64(snapshot);
             case Announce(NodeId by) -> out.u8(5).i64(by.value());
+            case Lend(long ticket) -> out.u8(6).i64(ticket);
         }
         return out.finish();
     }
@@ -61,13 +66,14 @@ public sealed interface ViewRequest {
         BytesReader in = new BytesReader(query);
         in.u8();
         in.text();
-        return switch (in.below(6)) {
+        return switch (in.below(7)) {
             case 0 -> new Open(in.i64());
             case 1 -> new ReadLocked(SlotSet.read(in), in.bytes());
             case 2 -> new Read(in.i64(), SlotSet.read(in), in.bytes());
             case 3 -> new Renew(in.i64());
             case 4 -> new Close(in.i64());
-            default -> new Announce(new NodeId(in.i64()));
+            case 5 -> new Announce(new NodeId(in.i64()));
+            default -> new Lend(in.i64());
         };
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// Every node must host the same services. To add one, restart the nodes one by one with it; its
 /// commands are refused until the leader of their group hosts it, and a follower without it stops
 /// applying until it is restarted.
-public final class Services implements StateMachineFactory {
+public final class Services implements StateMachineFactory, ServiceHost {
     private final TreeMap<String, Service<?, ?, ?>> services = new TreeMap<>();
 
     private Services(List<Service<?, ?, ?>> hosted) {
@@ -33,6 +33,11 @@ public final class Services implements StateMachineFactory {
     /// Hosts these services.
     public static Services of(Service<?, ?, ?>... services) {
         return new Services(List.of(services));
+    }
+
+    @Override
+    public Services services() {
+        return this;
     }
 
     /// The names of those that have a [TransactionalState].

@@ -22,6 +22,7 @@ import dev.quorate.transaction.TransactionEntry.Lock;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -179,6 +180,13 @@ public final class MachineLocks {
         SlotSet slots = machine.slotsOfQuery(query);
         boolean ignoresLaterGrants = slots.size() == 1 || slots.isWholeVShards();
         return hasWriteGrant(slots, ignoresLaterGrants ? foundIndex : Long.MAX_VALUE, closedMicros);
+    }
+
+    /// Like [#holdsBack(Bytes, long, long)], for a view of whole vShards.
+    public boolean holdsBack(VShardSet vshards, long foundIndex, long closedMicros) {
+        return !table.grants().isEmpty()
+                && closedMicros != 0
+                && hasWriteGrant(vshards.slots(), foundIndex, closedMicros);
     }
 
     private boolean hasWriteGrant(SlotSet slots, long indexMax, long stampMax) {

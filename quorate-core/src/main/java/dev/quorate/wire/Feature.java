@@ -29,7 +29,9 @@ public enum Feature {
     /// Accepts [PeerMessage.SizeReport].
     SIZES(10),
     /// Accepts [PeerMessage.AnswerPart].
-    ANSWER_PARTS(11);
+    ANSWER_PARTS(11),
+    /// Accepts [PeerMessage.QueryFrame].
+    QUERIES(12);
 
     private final long bit;
 

@@ -127,7 +127,14 @@ public enum FrameType {
     /// [PeerMessage.Check].
     CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [PeerMessage.AboutGrant].
-    ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 35);
+    ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 35),
+    /// [PeerMessage.QueryFrame].
+    QUERY(
+            41,
+            LaneClass.BY_REQUEST,
+            Resend.SAFE,
+            2 + 4 + PeerMessage.QueryFrame.BYTES_MAX,
+            Feature.QUERIES);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -212,6 +219,7 @@ public enum FrameType {
             case Cancel _ -> CANCEL;
             case Refusal _ -> REFUSAL;
             case Gossip _ -> GOSSIP;
+            case PeerMessage.QueryFrame _ -> QUERY;
             case OwnAddress _ -> OWN_ADDRESS;
             case PeerAddress _ -> PEER_ADDRESS;
             case Invitation _ -> INVITATION;
@@ -271,6 +279,8 @@ public enum FrameType {
                         case PeerMessage.AboutGrant about ->
                                 bulkLane(about.message().grant().group().value(), lanes);
                         case PeerMessage.Check check -> bulkLane(check.group().value(), lanes);
+                        // one lane, so that the frames of a call keep their order
+                        case PeerMessage.QueryFrame _ -> lanes - 1;
                         case Answer answer -> bulkLane(answer.requestId(), lanes);
                         case Leads _,
                                 Cancel _,

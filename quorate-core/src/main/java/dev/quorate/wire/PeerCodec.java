@@ -76,6 +76,7 @@ public final class PeerCodec {
                     case Leads leads -> 4 + 16 * leads.claims().size();
                     case Cancel _ -> 0;
                     case Refusal refusal -> 1 + OutcomeCodec.encodedBytes(refusal.why());
+                    case PeerMessage.QueryFrame frame -> 4 + frame.content().length();
                     case Gossip gossip -> 4 + gossip.datagram().length();
                     case OwnAddress own -> 12 + Bytes.utf8(own.linksAddress()).length();
                     case PeerAddress peer -> 20 + Bytes.utf8(peer.linksAddress()).length();
@@ -150,6 +151,8 @@ public final class PeerCodec {
                 target.put((byte) frameType);
                 OutcomeCodec.encode(why, target);
             }
+            case PeerMessage.QueryFrame(Bytes content) ->
+                    content.writeTo(target.putInt(content.length()));
             case Gossip(Bytes datagram) -> {
                 target.putInt(datagram.length());
                 datagram.writeTo(target);
@@ -199,6 +202,7 @@ public final class PeerCodec {
                     Leads _,
                     Refusal _,
                     Gossip _,
+                    PeerMessage.QueryFrame _,
                     OwnAddress _,
                     PeerAddress _,
                     Invitation _,
@@ -304,6 +308,7 @@ public final class PeerCodec {
             case LEADS -> leads(in);
             case CANCEL -> new Cancel(header.requestId);
             case REFUSAL -> refused(in);
+            case QUERY -> new PeerMessage.QueryFrame(in.bytes("content"));
             case GOSSIP -> new Gossip(in.bytes("datagram"));
             case OWN_ADDRESS -> ownAddress(in);
             case PEER_ADDRESS -> peerAddress(in);
@@ -487,6 +492,7 @@ public final class PeerCodec {
                     CANCEL,
                     REFUSAL,
                     GOSSIP,
+                    QUERY,
                     OWN_ADDRESS,
                     PEER_ADDRESS,
                     INVITATION,

@@ -121,6 +121,13 @@ public sealed interface PeerMessage {
         public static final int BYTES_MAX = 65_000;
     }
 
+    /// A frame of a query over many vShards, in the format of [dev.quorate.gather.CallFrame]. May
+    /// be dropped.
+    record QueryFrame(Bytes content) implements PeerMessage {
+        /// Longest content, in bytes: a page with its header.
+        public static final int BYTES_MAX = 65 << 10;
+    }
+
     /// The sender's current address. Sent on each new link, so that a node whose address has
     /// changed is found before group 0 can be updated.
     ///

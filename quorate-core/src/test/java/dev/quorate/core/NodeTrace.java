@@ -49,6 +49,7 @@ final class NodeTrace {
             case PeerMessage.Leads _,
                     PeerMessage.Refusal _,
                     PeerMessage.Gossip _,
+                    PeerMessage.QueryFrame _,
                     PeerMessage.OwnAddress _,
                     PeerMessage.PeerAddress _,
                     PeerMessage.ClockRequest _,

@@ -71,6 +71,7 @@ class PeerCodecTest {
                             && type != FrameType.LEADS
                             && type != FrameType.REFUSAL
                             && type != FrameType.GOSSIP
+                            && type != FrameType.QUERY
                             && type != FrameType.OWN_ADDRESS
                             && type != FrameType.PEER_ADDRESS
                             && type != FrameType.INVITATION

@@ -6,6 +6,7 @@ import dev.quorate.check.Aspect;
 import dev.quorate.check.CheckMessage;
 import dev.quorate.check.Digests;
 import dev.quorate.check.ResultSpan;
+import dev.quorate.gather.CallFrame;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
@@ -130,6 +131,7 @@ final class Samples {
                                         9,
                                         List.of(new ResultSpan(5, 9, 1_000, digests.digests()))))));
         all.put("peer-address", new PeerMessage.PeerAddress(new NodeId(3), 7, "127.0.0.1:7000"));
+        all.put("query", new PeerMessage.QueryFrame(new CallFrame.End(7).encode()));
         all.put("gossip", new PeerMessage.Gossip(Bytes.utf8("a datagram")));
         all.put("clock-request", new PeerMessage.ClockRequest(12_345));
         all.put("clock-reply", new PeerMessage.ClockReply(12_345, 1_800_000_000_000_000L));

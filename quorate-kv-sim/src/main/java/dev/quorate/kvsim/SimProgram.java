@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeEffect;
+import dev.quorate.gather.ViewBorrower;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
@@ -84,8 +85,33 @@ abstract class SimProgram implements SimApplication {
 
     @Override
     public void started(NodeId node, MetadataView view) {
-        processes.put(node, new StoreProcess(cluster, node, this::receive));
+        StoreProcess process = new StoreProcess(cluster, node, this::receive);
+        processes.put(node, process);
         effect(node, new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
+        prepare(process);
+    }
+
+    /// Sets up a process that has just started.
+    void prepare(StoreProcess process) {}
+
+    /// The queries of a running process; null if it has none.
+    @Nullable SimQueryPorts queriesOf(NodeId node) {
+        StoreProcess process = processes.get(node);
+        return process == null ? null : process.queries;
+    }
+
+    @Override
+    public void received(NodeId node, NodeId from, PeerMessage.QueryFrame frame) {
+        SimQueryPorts queries = queriesOf(node);
+        if (queries != null) {
+            queries.received(from, frame);
+        }
+    }
+
+    @Override
+    public @Nullable ViewBorrower borrower(NodeId node, long ticket) {
+        SimQueryPorts queries = queriesOf(node);
+        return queries == null ? null : queries.borrowers.get(ticket);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.gather.QueryLimits;
+import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.sim.SimCluster;
@@ -70,6 +72,15 @@ final class SimStore extends SimProgram {
             calls.add(random.chance(0.1) ? RedisCall.FLUSHALL : RedisCall.DBSIZE);
         }
         client.send(calls, _ -> {});
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        process.startQueries(
+                        QueryLimits.of(256, 1 << 20, 0),
+                        process.node.newTransactionClient(this::create))
+                .host
+                .register(KeyCount.OPERATION);
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /// A machine for the scenarios of transactions: each slot has a list, to which commands, timers and
 /// transactions append unique numbers.
-final class SlotListMachine implements StoredMachine, TransactionalStateMachine {
+class SlotListMachine implements StoredMachine, TransactionalStateMachine {
     private static final List<Op> OPS = List.of(Op.values());
 
     /// The kinds of commands.
@@ -175,9 +175,14 @@ final class SlotListMachine implements StoredMachine, TransactionalStateMachine 
 
     @Override
     public StoredMachine copy() {
-        SlotListMachine durable = new SlotListMachine();
+        SlotListMachine durable = empty();
         durable.replace(savedIndex, saved);
         return durable;
+    }
+
+    /// Another machine of this class.
+    SlotListMachine empty() {
+        return new SlotListMachine();
     }
 
     @Override

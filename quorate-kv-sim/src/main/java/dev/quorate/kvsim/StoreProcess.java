@@ -1,19 +1,24 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.SteppedNode;
+import dev.quorate.node.TransactionClient;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimScheduler;
 import dev.quorate.types.NodeId;
 import java.util.EnumMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// One running process of a node: its Redis listeners, and virtual time for their retries and for
 /// blocking operations.
 final class StoreProcess extends SimScheduler {
     final NodeId id;
     final SteppedNode node;
+    @Nullable SimQueryPorts queries;
+    private final SimCluster cluster;
 
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
@@ -22,8 +27,15 @@ final class StoreProcess extends SimScheduler {
     StoreProcess(SimCluster cluster, NodeId id, Runnable afterStep) {
         super(cluster, id, afterStep);
         this.id = id;
+        this.cluster = cluster;
 
         node = new SteppedNode(cluster.id(), id, this, this::post, 0, CommandMix.VSHARDS);
+    }
+
+    /// Starts the queries of this process.
+    SimQueryPorts startQueries(QueryLimits limits, TransactionClient snapshots) {
+        queries = new SimQueryPorts(cluster, this, limits, snapshots);
+        return queries;
     }
 
     RespChannel connect(ListenerRole role) {

@@ -29,7 +29,8 @@ public final class StoreSimMain {
                         CrossSlotScenario.values(),
                         ServiceScenario.values(),
                         TransactionScenario.values(),
-                        BankScenario.values())
+                        BankScenario.values(),
+                        QueryScenario.values())
                 .flatMap(Stream::of)
                 .toList();
     }

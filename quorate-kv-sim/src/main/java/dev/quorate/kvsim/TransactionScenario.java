@@ -95,6 +95,11 @@ public enum TransactionScenario implements ApplicationScenario {
         if (this == TRANSACTIONS_CALM || this == TRANSACTIONS_KILL) {
             return Faults.NONE;
         }
+        return anyFaults(random);
+    }
+
+    /// One kind of faults, after which no acknowledged write is lost.
+    static Faults anyFaults(Prng random) {
         Faults faults =
                 random.pick(
                         List.of(

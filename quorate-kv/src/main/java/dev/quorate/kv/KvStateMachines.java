@@ -7,8 +7,11 @@ import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
 import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.query.QueryFunction;
+import dev.quorate.query.QueryProvider;
 import dev.quorate.storage.Disk;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.types.Bytes;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. The engine is closed with the last user, which is either this factory or a state
 /// machine, so that a busy lane never uses a closed engine.
-public final class KvStateMachines implements StateMachineFactory, AutoCloseable {
+public final class KvStateMachines implements StateMachineFactory, QueryProvider, AutoCloseable {
     private static final long SCRATCH_BUFFER_BYTES = 256 << 10;
 
     private final EngineReference engineReference;
@@ -75,6 +78,11 @@ public final class KvStateMachines implements StateMachineFactory, AutoCloseable
         Engine scratch = stored.persistent() ? new ScratchEngine(stored) : new MemoryEngine();
         return new KvStateMachine(
                 EngineReference.first(scratch, () -> {}, SCRATCH_BUFFER_BYTES), group, files);
+    }
+
+    @Override
+    public List<QueryFunction<?, ?>> functions() {
+        return List.of(KeyCount.OPERATION);
     }
 
     @Override

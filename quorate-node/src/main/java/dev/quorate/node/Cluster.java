@@ -4,6 +4,7 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster as this node sees it. Thread-safe.
 public interface Cluster {
@@ -29,6 +30,11 @@ public interface Cluster {
 
     /// Shards of the whole cluster.
     Shards shards();
+
+    /// Queries over many vShards; null if this is no node.
+    default @Nullable Queries queries() {
+        return null;
+    }
 
     /// The same cluster, with futures that complete on `executor` instead of virtual threads.
     ///

@@ -24,6 +24,8 @@ import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
+import dev.quorate.node.query.QueryHost;
+import dev.quorate.node.query.QueryRuntime;
 import dev.quorate.node.runtime.ApplyLanes;
 import dev.quorate.node.runtime.DurationRecorder;
 import dev.quorate.node.runtime.Lane;
@@ -52,6 +54,7 @@ import dev.quorate.node.supervision.Subsystems;
 import dev.quorate.node.transaction.JobRunner;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.placement.ClusterLoad;
+import dev.quorate.query.QueryProvider;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
@@ -98,6 +101,7 @@ final class NodeParts {
     private final Reactor reactor;
     private final RequestGateway gateway;
     private final JobRunner transactions;
+    private final QueryHost queries;
     private final Membership membership;
     private final ServiceUpgrade serviceUpgrade;
     private final @Nullable ClusterSecurity security;
@@ -161,6 +165,7 @@ final class NodeParts {
         port.open(gateway);
         transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
+        queries = startQueries(start, factory);
         membership = new Membership(port, view::view);
         security = start.security(catalog, peers, port);
         if (security != null) {
@@ -284,6 +289,30 @@ final class NodeParts {
                 datagrams.send(to, datagram);
             }
         });
+    }
+
+    private QueryHost startQueries(NodeStart start, StateMachineFactory factory) {
+        QueryRuntime runtime = start.queries(links);
+        QueryHost host = new QueryHost(runtime.ports(), gateway, view, port);
+        register(
+                "queries",
+                () -> {
+                    host.stop();
+                    runtime.close();
+                },
+                "reactor",
+                "machines",
+                "links");
+        if (factory instanceof QueryProvider provider) {
+            provider.functions().forEach(host::register);
+        }
+        machines.lendViewsTo(runtime.ports().borrowers()::get);
+        adapter.deliverQueriesTo(host::received);
+        return host;
+    }
+
+    QueryHost queries() {
+        return queries;
     }
 
     private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {

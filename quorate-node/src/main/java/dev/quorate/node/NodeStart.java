@@ -23,6 +23,7 @@ import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
+import dev.quorate.node.query.QueryRuntime;
 import dev.quorate.node.runtime.ApplyLanes;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.OpenJournal;
@@ -210,6 +211,10 @@ final class NodeStart {
             adapter.exchangeAddresses(
                     peers, new PeerMessage.OwnAddress(catalog.bootEpoch(), links));
         }
+    }
+
+    QueryRuntime queries(Links links) {
+        return new QueryRuntime(config, directory.spills(), links);
     }
 
     NodeRegistration registration(ClusterCatalog catalog, MetadataPort port) {

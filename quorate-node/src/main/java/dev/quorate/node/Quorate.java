@@ -20,6 +20,7 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.peer.Network;
+import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.snapshot.BulkTransfer;
@@ -71,6 +72,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final Leases leases;
     private final Sequences sequences;
     private final TransactionClient transactionClient;
+    private final Queries queries;
 
     private Quorate(NodeParts parts, StateMachineFactory factory) {
         this.parts = parts;
@@ -88,6 +90,7 @@ public final class Quorate implements Cluster, AutoCloseable {
                                 this::group,
                                 factory,
                                 parts.serviceUpgrade()));
+        queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
     }
 
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding
@@ -216,10 +219,21 @@ public final class Quorate implements Cluster, AutoCloseable {
             }
 
             @Override
+            public Queries queries() {
+                return queries;
+            }
+
+            @Override
             public Cluster completingOn(Executor another) {
                 return Quorate.this.completingOn(another);
             }
         };
+    }
+
+    /// Queries over many vShards, with the default options.
+    @Override
+    public Queries queries() {
+        return queries;
     }
 
     /// Access to a service that the nodes of this cluster host ([dev.quorate.service.Services]).

@@ -3,6 +3,8 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.call.OpenSnapshot;
+import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Service;
@@ -10,6 +12,7 @@ import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
 import dev.quorate.service.ServiceEvent;
 import dev.quorate.service.ServiceRequest;
+import dev.quorate.service.SnapshotQuery;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -19,6 +22,8 @@ import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -118,6 +123,40 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     @SuppressWarnings("NullAway") // the only value of Void is null
     public A read(String key) {
         return read(key, null);
+    }
+
+    /// Queries the service once per group, with the key `""`. Each state then has exactly the keys
+    /// that its group owns, so every key counts once, also while it moves. Each group is read at
+    /// its own moment, and its writes wait meanwhile.
+    public List<A> readEach(Q query) {
+        return readEach(node.queries().within(limit), query);
+    }
+
+    /// The same with other options, such as a read level.
+    public List<A> readEach(Queries queries, Q query) {
+        return OpenSnapshot.ofGroups(service, gather(queries, SnapshotQuery.Scope.GROUP, query));
+    }
+
+    /// Queries every key of a [dev.quorate.service.MovableState] once, like [#readEach].
+    public SortedMap<String, A> readEachKey(Q query) {
+        return readEachKey(node.queries().within(limit), query);
+    }
+
+    /// The same with other options, such as a read level.
+    public SortedMap<String, A> readEachKey(Queries queries, Q query) {
+        return OpenSnapshot.ofKeys(service, gather(queries, SnapshotQuery.Scope.EACH_KEY, query));
+    }
+
+    private List<Bytes> gather(Queries queries, SnapshotQuery.Scope scope, Q query) {
+        int version = service.queries().versionOf(query);
+        if (version > 1) {
+            node.serviceUpgrade().awaitActive(service.name(), version, limit);
+        }
+        Bytes request =
+                new ServiceRequest(service.name(), "", service.queries().encode(query))
+                        .encode(version);
+        return queries.gather(
+                BuiltInQueries.READ_SERVICES, new SnapshotQuery(scope, request).encode());
     }
 
     /// Like [#read], and also returns the index from which on changes can be watched.

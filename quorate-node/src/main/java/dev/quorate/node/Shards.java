@@ -3,12 +3,15 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.query.Receipt;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -116,6 +119,17 @@ public interface Shards {
         CompletableFuture<Outcome> asked =
                 ask(KeySlot.vshardOf(key), Bytes.copyOf(query), level, DEFAULT_DEADLINE, reach);
         return GivingUp.on(asked, asked.thenApply(Outcomes::applied));
+    }
+
+    /// Queries the shard of `key` in a state that is at least as new as in a query's receipt. This
+    /// node's replica answers alone if it has that state.
+    default CompletableFuture<byte[]> readAtLeast(byte[] key, byte[] query, Receipt receipt) {
+        long notBeforeMicros = receipt.stampMicrosOf(VShardSet.of(List.of(KeySlot.vshardOf(key))));
+        return readFrom(key, query, ReadLevel.LOCAL, Reach.HERE)
+                .thenCompose(local ->
+                        local.stampMicros() >= notBeforeMicros
+                                ? CompletableFuture.completedFuture(local.result().toByteArray())
+                                : read(key, query, ReadLevel.LINEARIZABLE));
     }
 
     /// A new id for [#writeOnce], valid for half an hour.

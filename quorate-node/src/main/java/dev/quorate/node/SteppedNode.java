@@ -6,6 +6,9 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.query.QueryHost;
+import dev.quorate.node.query.QueryOptions;
+import dev.quorate.node.query.QueryPorts;
 import dev.quorate.node.runtime.ClientRequest;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
@@ -21,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The client side of a node whose core is stepped by the caller: the routing, retries, backup and
 /// restore of [Quorate], without threads, links or files. For simulators; not thread-safe.
@@ -37,6 +41,7 @@ public final class SteppedNode implements Cluster {
     private final RequestGateway gateway;
     private final JobRunner transactions;
     private final Shards shards;
+    private @Nullable Queries queries;
 
     /// Creates the client side of a node that has just started.
     ///
@@ -124,6 +129,20 @@ public final class SteppedNode implements Cluster {
                         this::group,
                         machines,
                         ClientNode.Versions.ALL));
+    }
+
+    /// Starts the queries of this node, once.
+    ///
+    /// @return the receiver of their frames
+    public QueryHost startQueries(QueryPorts ports, TransactionClient snapshots) {
+        QueryHost host = new QueryHost(ports, gateway, tracker, zero);
+        queries = new Queries(host, snapshots, new QueryOptions());
+        return host;
+    }
+
+    @Override
+    public @Nullable Queries queries() {
+        return queries;
     }
 
     /// See [Quorate#group].

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +135,13 @@ public final class TransactionClient {
                     "the age of a snapshot must be between 0 and 1 minute: " + ageMax);
         }
         return snapshots.run(ageMax, body, snapshotLimit);
+    }
+
+    /// Runs an action, perhaps several times, while no group changes.
+    ///
+    /// @param deadline null for that of snapshots
+    <R> R underSnapshot(@Nullable Duration deadline, Supplier<R> action) {
+        return snapshots.runLocked(action, deadline == null ? snapshotLimit : deadline);
     }
 
     private static List<byte[]> utf8(List<String> keys) {

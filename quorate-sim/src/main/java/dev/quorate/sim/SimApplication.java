@@ -2,11 +2,13 @@ package dev.quorate.sim;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
+import dev.quorate.gather.ViewBorrower;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
+import org.jspecify.annotations.Nullable;
 
 /// An application in a simulated cluster: its state machines, and the code that runs beside the
 /// core of each node and sends it requests.
@@ -37,6 +39,14 @@ public interface SimApplication {
     ///
     /// @return whether it has taken the message
     boolean delays(NodeId from, NodeId to, PeerMessage message);
+
+    /// A process has received a frame of a query.
+    default void received(NodeId node, NodeId from, PeerMessage.QueryFrame frame) {}
+
+    /// The query of a process that waits for a view with this ticket; null for none.
+    default @Nullable ViewBorrower borrower(NodeId node, long ticket) {
+        return null;
+    }
 
     /// A process has crashed.
     void crashed(NodeId node);

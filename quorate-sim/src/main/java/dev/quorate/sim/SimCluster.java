@@ -17,6 +17,7 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -136,6 +137,11 @@ public final class SimCluster {
     /// Gives an input to a node's core. Ids of requests must be positive.
     public void post(NodeId node, NodeInput input) {
         simulation().node(node).post(input);
+    }
+
+    /// Sends a frame of a query over the simulated network.
+    public void send(NodeId from, NodeId to, PeerMessage.QueryFrame frame) {
+        simulation().node(from).send(to, frame);
     }
 
     /// Proposes an entry to group 0, and ignores the outcome.

@@ -2,6 +2,7 @@ package dev.quorate.kv.command;
 
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardSet;
 import java.util.List;
 
 /// Query of the key–value state.
@@ -38,8 +39,7 @@ public sealed interface KvQuery {
     /// Number of keys in the group, including expired ones that were not removed yet.
     record Size() implements KvQuery {}
 
-    /// Like [Size], for those of the vShards that the group owns; from cluster version 4 on. The
-    /// reply is the number and the set of the counted vShards.
+    /// Like [Size], for those of the vShards that the group owns; from cluster version 4 on.
     ///
     /// @param isAll whether they include all that the group has owned since the founding, so that
     ///   only the keys of vShards that have moved need to be visited

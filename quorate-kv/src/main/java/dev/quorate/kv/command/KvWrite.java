@@ -1,6 +1,7 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardSet;
 import java.util.List;
 
 /// Write to the key–value state. It is replicated through the log, so it contains everything that

@@ -15,6 +15,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.VShardSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

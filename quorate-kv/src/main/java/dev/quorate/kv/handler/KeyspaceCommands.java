@@ -5,7 +5,6 @@ import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.ScanOptions;
@@ -19,9 +18,9 @@ import dev.quorate.kv.route.ScanStep;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +43,6 @@ final class KeyspaceCommands {
             new Reply.Failure(
                     "ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes: use SCAN instead");
 
-    private static final Reply MOVING =
-            new Reply.Unserved(
-                    Reply.Unserved.Cause.PAUSED, "TRYAGAIN vShards are moving between groups");
-
     private final Supplier<KeyspaceScope> scope;
     private final ShardRoute route;
     private final ListenerRole role;
@@ -62,38 +56,16 @@ final class KeyspaceCommands {
     }
 
     Plan planSize() {
-        if (route.version() < ClusterVersion.V4) {
-            return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
-        }
-        RemainingShards remaining = new RemainingShards();
-        AtomicLong sum = new AtomicLong();
-        return new Plan.Exclusive(() -> countOwned(remaining, sum), ANSWER_BYTES, true);
+        return new Plan.Exclusive(
+                route.hasQueries() ? this::countOwned : this::size, ANSWER_BYTES, true);
     }
 
     /// Counts each vShard once, in the group that owns it.
-    private CompletableFuture<Reply> countOwned(RemainingShards remaining, AtomicLong sum) {
-        List<CompletableFuture<Reply>> replies = new ArrayList<>();
-        for (VShardSet group : scope.get().groups()) {
-            VShardSet left = remaining.of(group);
-            if (left.next(0) >= 0) {
-                replies.add(
-                        ask(left, new KvQuery.Count(left, left.equals(group)))
-                                .thenApply(reply -> counted(left, reply, remaining, sum)));
-            }
-        }
-        return joined(replies, Reply.OK, (all, _) -> all)
-                .thenApply(end -> end instanceof Reply.AnyError ? end : new Reply.Int(sum.get()));
-    }
-
-    private static Reply counted(
-            VShardSet asked, Reply reply, RemainingShards remaining, AtomicLong sum) {
-        if (!(reply instanceof Reply.Sequence(List<Reply> items))) {
-            return reply;
-        }
-        VShardSet owned = new VShardSet(((Reply.Bulk) items.getLast()).value());
-        sum.addAndGet(((Reply.Int) items.getFirst()).value());
-        remaining.ended(owned, reply);
-        return owned.equals(asked) ? Reply.OK : MOVING;
+    private CompletableFuture<Reply> countOwned() {
+        VShardSet vshards = scope.get().groups().stream().reduce(VShardSet.NONE, VShardSet::union);
+        return vshards.isEmpty()
+                ? CompletableFuture.completedFuture(new Reply.Int(0))
+                : route.count(vshards);
     }
 
     Plan planKeys(List<Bytes> request) throws RefusedException {

@@ -1,10 +1,10 @@
 package dev.quorate.kv.route;
 
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.node.ClusterView;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;

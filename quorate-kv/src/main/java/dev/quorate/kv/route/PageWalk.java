@@ -2,8 +2,8 @@ package dev.quorate.kv.route;
 
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

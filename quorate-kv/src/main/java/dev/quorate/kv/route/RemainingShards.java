@@ -1,7 +1,8 @@
 package dev.quorate.kv.route;
 
+import dev.quorate.gather.OutstandingShards;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.VShardSet;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -12,15 +13,8 @@ import java.util.List;
 public final class RemainingShards {
     private static final int PARTS_MAX = 16;
 
-    private final BitSet covered = new BitSet();
+    private final OutstandingShards outstanding = new OutstandingShards(VShardSet.ALL);
     private int parts = 1;
-
-    /// The remaining vShards among these.
-    public synchronized VShardSet of(VShardSet vshards) {
-        BitSet left = vshards.toBitSet();
-        left.andNot(covered);
-        return VShardSet.of(left);
-    }
 
     /// The requests of the next attempt. A group refuses a whole request if one of its vShards is
     /// moving, so each retry divides them further.
@@ -29,7 +23,7 @@ public final class RemainingShards {
     public synchronized List<VShardSet> next(List<VShardSet> groups) {
         List<VShardSet> requests = new ArrayList<>();
         for (VShardSet group : groups) {
-            int[] left = of(group).toBitSet().stream().toArray();
+            int[] left = group.intersection(outstanding.left()).toBitSet().stream().toArray();
             int size = Math.ceilDiv(left.length, parts);
             for (int from = 0; from < left.length; from += size) {
                 BitSet part = new BitSet();
@@ -44,7 +38,7 @@ public final class RemainingShards {
     /// Records vShards as covered, unless their reply is an error.
     public synchronized Reply ended(VShardSet vshards, Reply reply) {
         if (!(reply instanceof Reply.AnyError)) {
-            covered.or(vshards.toBitSet());
+            var _ = outstanding.accept(vshards);
         }
         return reply;
     }

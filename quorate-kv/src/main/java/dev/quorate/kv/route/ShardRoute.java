@@ -31,9 +31,11 @@ import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -204,6 +206,25 @@ public final class ShardRoute {
         return redirection == null
                 ? ask(slot, query, reads, reach(view, vshard))
                 : CompletableFuture.completedFuture(redirection);
+    }
+
+    /// Whether all nodes run queries over many vShards.
+    public boolean hasQueries() {
+        return cluster.version() >= ClusterVersion.V4 && cluster.queries() != null;
+    }
+
+    /// Counts the keys of some vShards, if [#hasQueries]. The future never fails.
+    public CompletableFuture<Reply> count(VShardSet vshards) {
+        CompletableFuture<Long> counted =
+                Objects.requireNonNull(cluster.queries())
+                        .within(deadline)
+                        .over(vshards)
+                        .level(isReplica ? readOnly : reads)
+                        .gatherAsync(KeyCount.OPERATION, Bytes.EMPTY);
+        return GivingUp.on(
+                counted,
+                counted.handle((keys, failure) ->
+                        failure == null ? new Reply.Int(keys) : readFailed(failure.getMessage())));
     }
 
     /// Asks a query that the leader answers later ([dev.quorate.api.NotYet]).

@@ -69,7 +69,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
     private final KeyExport export;
     private Keyspace keys;
     private Writes writes;
-    private Queries queries;
+    private KvQueries queries;
     private long durableApplied;
 
     /// The last entry that the next flush, or the one that was started, makes durable, and its last
@@ -112,7 +112,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
             }
         }
         keys = new Keyspace(engine, generations.current(), changes);
-        queries = new Queries(keys);
+        queries = new KvQueries(keys);
         writes = new Writes(keys);
         durableApplied = keys.status().index();
         changes.begin(durableApplied);
@@ -431,7 +431,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
         load(in, index);
         export.endRecording(keys);
         keys = new Keyspace(engine, generations.current(), changes);
-        queries = new Queries(keys);
+        queries = new KvQueries(keys);
         writes = new Writes(keys);
         if (file != null) {
             save(file);

@@ -21,7 +21,7 @@ public final class StepExecutor {
         try {
             return switch (step) {
                 case Step.Change(KvWrite write) -> new Writes(keys).apply(write, micros);
-                case Step.Ask(KvQuery query) -> new Queries(keys).answer(query, micros, micros);
+                case Step.Ask(KvQuery query) -> new KvQueries(keys).answer(query, micros, micros);
             };
         } catch (LimitExceeded limit) {
             return limit.reply();

@@ -155,7 +155,7 @@ final class Writes {
     /// Executes the commands of a script or transaction. Every replica must give the same answers:
     /// there is no clock, and no position that another entry or a client has reached with `HSCAN`.
     private Transactions.Steps steps(long stampMicros) {
-        Queries queries = new Queries(keys);
+        KvQueries queries = new KvQueries(keys);
         return step -> {
             try {
                 keys.work().check();

@@ -3,7 +3,6 @@ package dev.quorate.kv.transfer;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
@@ -11,6 +10,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 

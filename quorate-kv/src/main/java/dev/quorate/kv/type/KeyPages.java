@@ -5,12 +5,12 @@ import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class KeyPages {
         });
         others.andNot(counted);
         long count = query.isAll() ? keys.status().keys() - keysOf(others) : keysOf(counted);
-        return Reply.list(new Reply.Int(count), new Reply.Bulk(VShardSet.of(counted).bits()));
+        return new Reply.Int(count);
     }
 
     private long keysOf(BitSet vshards) {

@@ -8,6 +8,7 @@ import dev.quorate.kv.command.KvWrite.Bound;
 import dev.quorate.kv.command.KvWrite.Condition;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -5,6 +5,7 @@ import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.VShardSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;

@@ -1,12 +1,14 @@
 package dev.quorate.node.call;
 
 import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.transaction.RunDiscarded;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.SnapshotQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,17 +17,41 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The [ClusterSnapshot] of one run of one body.
-final class OpenSnapshot implements ClusterSnapshot {
+public final class OpenSnapshot implements ClusterSnapshot {
     private final BiFunction<SlotSet, Bytes, List<Bytes>> groups;
+    private final LongSupplier moment;
+    private final List<GroupId> owners;
     private final BodyScope scope;
 
     /// @param groups sends a query to the groups that have any of some slots
-    OpenSnapshot(ClientNode node, BiFunction<SlotSet, Bytes, List<Bytes>> groups) {
+    /// @param moment gives the id of the views; 0 while the locks are held instead
+    OpenSnapshot(
+            ClientNode node,
+            BiFunction<SlotSet, Bytes, List<Bytes>> groups,
+            LongSupplier moment,
+            List<GroupId> owners) {
+        this.moment = moment;
+        this.owners = owners;
         this.groups = groups;
         scope = new BodyScope(node.versions());
+    }
+
+    /// How queries read the moment of a snapshot.
+    public static QueryOptions.AtSnapshot momentOf(ClusterSnapshot snapshot) {
+        if (!(snapshot instanceof OpenSnapshot open)) {
+            throw new IllegalArgumentException("not the parameter of a snapshot's body");
+        }
+        open.scope.requireInside();
+        try {
+            return new QueryOptions.AtSnapshot(
+                    open.moment.getAsLong(), open.owners, open.scope::requireInside);
+        } catch (RunDiscarded lost) {
+            throw open.scope.abort(lost);
+        }
     }
 
     <R extends @Nullable Object> R run(Function<ClusterSnapshot, R> body) {
@@ -36,25 +62,38 @@ final class OpenSnapshot implements ClusterSnapshot {
     public <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
             Service<C, Q, A> service, String key, Q query) {
         return service.answers()
-                .decode(askService(SnapshotQuery.Scope.KEY, service, key, query).getFirst());
+                .decode(
+                        BodyScope.valueOf(
+                                askService(SnapshotQuery.Scope.KEY, service, key, query)
+                                        .getFirst()));
     }
 
     @Override
     public <C, Q extends @Nullable Object, A extends @Nullable Object> List<A> readEach(
             Service<C, Q, A> service, Q query) {
+        return ofGroups(service, askService(SnapshotQuery.Scope.GROUP, service, "", query));
+    }
+
+    /// Decodes the replies of all groups to a [SnapshotQuery.Scope#GROUP].
+    public static <A extends @Nullable Object> List<A> ofGroups(
+            Service<?, ?, A> service, List<Bytes> replies) {
         List<A> answers = new ArrayList<>();
-        for (Bytes reply : askService(SnapshotQuery.Scope.GROUP, service, "", query)) {
-            answers.add(service.answers().decode(reply));
-        }
+        replies.forEach(reply -> answers.add(service.answers().decode(BodyScope.valueOf(reply))));
         return answers;
     }
 
     @Override
     public <C, Q extends @Nullable Object, A extends @Nullable Object>
             SortedMap<String, A> readEachKey(Service<C, Q, A> service, Q query) {
+        return ofKeys(service, askService(SnapshotQuery.Scope.EACH_KEY, service, "", query));
+    }
+
+    /// Decodes the replies of all groups to a [SnapshotQuery.Scope#EACH_KEY].
+    public static <A extends @Nullable Object> SortedMap<String, A> ofKeys(
+            Service<?, ?, A> service, List<Bytes> replies) {
         SortedMap<String, A> answers = new TreeMap<>();
-        for (Bytes reply : askService(SnapshotQuery.Scope.EACH_KEY, service, "", query)) {
-            BytesReader in = new BytesReader(reply);
+        for (Bytes reply : replies) {
+            BytesReader in = new BytesReader(BodyScope.valueOf(reply));
             while (in.hasMore()) {
                 answers.put(in.text(), service.answers().decode(in.bytes()));
             }
@@ -84,9 +123,7 @@ final class OpenSnapshot implements ClusterSnapshot {
                 what == SnapshotQuery.Scope.KEY
                         ? SlotSet.ofKey(key.getBytes(StandardCharsets.UTF_8))
                         : SlotSet.ALL;
-        return ask(slots, new SnapshotQuery(what, request).encode()).stream()
-                .map(BodyScope::valueOf)
-                .toList();
+        return ask(slots, new SnapshotQuery(what, request).encode());
     }
 
     private List<Bytes> ask(SlotSet slots, Bytes query) {

@@ -13,6 +13,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ final class SharedSnapshot {
     private final ClientNode node;
     private final long id;
     private final long takenNanos;
+    private final List<GroupId> owners;
     private final SortedMap<GroupId, SlotSet> masks;
     // a slot of each group's latest lock: a replica that has applied that one has the others, too
     private final Map<GroupId, Integer> anchors = new TreeMap<>();
@@ -51,7 +53,11 @@ final class SharedSnapshot {
         this.node = node;
         id = node.scheduler().randomId();
         takenNanos = node.scheduler().nanos();
-        masks = SlotSet.ALL.byGroup(vshard -> locked.groupOf(vshard.value() * KeySlot.PER_VSHARD));
+        owners =
+                VShardId.all().stream()
+                        .map(vshard -> locked.groupOf(vshard.value() * KeySlot.PER_VSHARD))
+                        .toList();
+        masks = SlotSet.ALL.byGroup(vshard -> owners.get(vshard.value()));
         masks.forEach((group, mask) -> anchors.put(group, lockedLast(mask, locked)));
         Bytes open = new ViewRequest.Open(id).encode();
         Iterator<Bytes> opened =
@@ -69,7 +75,7 @@ final class SharedSnapshot {
 
     /// A slot of the latest lock on these slots of one group. A lock may cover any part of a
     /// vShard.
-    private static int lockedLast(SlotSet mask, SlotAccess locked) {
+    static int lockedLast(SlotSet mask, SlotAccess locked) {
         int last = mask.first();
         for (SlotSet rest = mask; !rest.isEmpty(); ) {
             int slot = rest.first();
@@ -77,6 +83,21 @@ final class SharedSnapshot {
             rest = rest.minus(locked.lockedWith(slot));
         }
         return last;
+    }
+
+    /// The group of each vShard.
+    List<GroupId> owners() {
+        return owners;
+    }
+
+    /// Identifies the views.
+    ///
+    /// @throws RunDiscarded if there are none
+    long viewsId() {
+        if (!hasViews()) {
+            throw new RunDiscarded();
+        }
+        return id;
     }
 
     long takenNanos() {

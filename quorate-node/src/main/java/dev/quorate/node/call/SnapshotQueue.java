@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// Takes the snapshots of a node, one at a time and with pauses. Each serves all callers that wait
 /// when it has its locks. Thread-safe.
 public final class SnapshotQueue {
+    /// Further callers wait for the next snapshot: many bodies together would outlast the locks, in
+    /// every attempt.
+    private static final long SERVING_NANOS_MAX = 50_000_000;
+
     private final ClientNode node;
 
     // how many nodes take snapshots
@@ -50,11 +54,24 @@ public final class SnapshotQueue {
     /// See [dev.quorate.node.TransactionClient#snapshot].
     public <R extends @Nullable Object> R run(
             Duration ageMax, Function<ClusterSnapshot, R> body, Duration deadline) {
+        return run(ageMax, body, deadline, /* needsLocks= */ false);
+    }
+
+    /// Runs an action, perhaps several times, while all slots are locked for reading.
+    public <R> R runLocked(Supplier<R> action, Duration deadline) {
+        return run(Duration.ZERO, _ -> action.get(), deadline, /* needsLocks= */ true);
+    }
+
+    private <R extends @Nullable Object> R run(
+            Duration ageMax,
+            Function<ClusterSnapshot, R> body,
+            Duration deadline,
+            boolean needsLocks) {
         BodyScope.requireOutside();
         long endNanos = node.scheduler().nanos() + deadline.toNanos();
         SharedSnapshot old = retainRecent(ageMax.toNanos());
         do {
-            Caller<R> caller = new Caller<>(body, endNanos);
+            Caller<R> caller = new Caller<>(body, endNanos, needsLocks);
             if (old == null) {
                 enqueue(caller);
             } else {
@@ -147,9 +164,15 @@ public final class SnapshotQueue {
         try {
             SharedSnapshot snapshot = new SharedSnapshot(node, locked);
             snapshot.announce(count -> nodes = count);
-            return new Taken(
-                    snapshot,
-                    callers().stream().map(caller -> caller.serve(snapshot, locked)).toList());
+            long servingNanos = node.scheduler().nanos();
+            List<Runnable> deliveries = new ArrayList<>();
+            for (Caller<?> caller : callers()) {
+                if (deliveries.isEmpty()
+                        || node.scheduler().nanos() - servingNanos < SERVING_NANOS_MAX) {
+                    deliveries.add(caller.serve(snapshot, locked));
+                }
+            }
+            return new Taken(snapshot, deliveries);
         } finally {
             pace.ran(node.scheduler().nanos() - sinceNanos);
         }
@@ -182,16 +205,20 @@ public final class SnapshotQueue {
     private final class Caller<R extends @Nullable Object> {
         private final Function<ClusterSnapshot, R> body;
         private final long endNanos;
+        private final boolean needsLocks;
         private final CompletableFuture<Served<R>> served = new CompletableFuture<>();
 
-        Caller(Function<ClusterSnapshot, R> body, long endNanos) {
+        Caller(Function<ClusterSnapshot, R> body, long endNanos, boolean needsLocks) {
+            this.needsLocks = needsLocks;
             this.body = body;
             this.endNanos = endNanos;
         }
 
         Runnable serve(SharedSnapshot snapshot, SlotAccess locked) {
             Supplier<R> result =
-                    snapshot.hasViews() ? afterLocks(snapshot) : underLocks(snapshot, locked);
+                    snapshot.hasViews() && !needsLocks
+                            ? afterLocks(snapshot)
+                            : underLocks(snapshot, locked);
             return () -> {
                 if (!served.complete(new Served<R>(snapshot.retain(), result))) {
                     snapshot.release();
@@ -201,7 +228,11 @@ public final class SnapshotQueue {
 
         Supplier<R> afterLocks(SharedSnapshot snapshot) {
             return () ->
-                    new OpenSnapshot(node, (slots, query) -> snapshot.read(slots, query, endNanos))
+                    new OpenSnapshot(
+                                    node,
+                                    (slots, query) -> snapshot.read(slots, query, endNanos),
+                                    snapshot::viewsId,
+                                    snapshot.owners())
                             .run(body);
         }
 
@@ -210,7 +241,9 @@ public final class SnapshotQueue {
                 R result =
                         new OpenSnapshot(
                                         node,
-                                        (slots, query) -> snapshot.readLocked(locked, slots, query))
+                                        (slots, query) -> snapshot.readLocked(locked, slots, query),
+                                        () -> 0,
+                                        snapshot.owners())
                                 .run(body);
                 return () -> result;
             } catch (RunDiscarded lost) {

@@ -10,6 +10,7 @@ import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.service.Codec;
 import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.ServiceHost;
 import dev.quorate.service.Services;
 import dev.quorate.service.WorkingKey;
 import dev.quorate.transaction.SlotBytes;
@@ -62,7 +63,9 @@ public final class TransactionCalls {
     public TransactionCalls(ClientNode node) {
         this.node = node;
         hosted =
-                node.machines() instanceof Services services ? services.transactional() : List.of();
+                node.machines() instanceof ServiceHost host
+                        ? host.services().transactional()
+                        : List.of();
     }
 
     /// See [dev.quorate.node.TransactionClient#transact].

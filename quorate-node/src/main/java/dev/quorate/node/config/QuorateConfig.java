@@ -438,6 +438,24 @@ public record QuorateConfig(
         return text.equals("off") ? Duration.ZERO : SettingType.duration(text);
     }
 
+    /// The settings `queries.*`, limited to what this machine has.
+    public record QuerySettings(int threads, int runningMax, long memoryBytes, long spillBytes) {}
+
+    /// The limits of queries over many vShards.
+    public QuerySettings queries() {
+        Runtime machine = Runtime.getRuntime();
+        return new QuerySettings(
+                Math.clamp(
+                        machine.availableProcessors() / 2,
+                        1,
+                        Integer.parseInt(textOf(SettingKey.QUERIES_THREADS))),
+                Integer.parseInt(textOf(SettingKey.QUERIES_RUNNING)),
+                Math.min(
+                        machine.maxMemory() / 4,
+                        SettingType.bytes(textOf(SettingKey.QUERIES_MEMORY))),
+                SettingType.bytes(textOf(SettingKey.QUERIES_SPILL)));
+    }
+
     /// Rate at which the node reads its state for these comparisons.
     public long checkBytesPerSecond() {
         return SettingType.bytes(textOf(SettingKey.CHECK_RATE));

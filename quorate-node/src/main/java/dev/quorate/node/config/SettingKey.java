@@ -131,6 +131,26 @@ public enum SettingKey {
             "512MiB",
             "memory of this node for the results of writeOnce, at most a third of the heap; other"
                     + " session writes get a quarter as much"),
+    QUERIES_THREADS(
+            "queries.threads",
+            SettingType.COUNT,
+            "64",
+            "maximum number of threads that run queries at a time; at most half of the processors"),
+    QUERIES_RUNNING(
+            "queries.running",
+            SettingType.COUNT,
+            "256",
+            "maximum number of queries that this node coordinates, and of those that it works for"),
+    QUERIES_MEMORY(
+            "queries.memory",
+            SettingType.SIZE,
+            "64GiB",
+            "memory of all queries, at most a quarter of the heap; one query may use half of it"),
+    QUERIES_SPILL(
+            "queries.spill",
+            SettingType.SIZE,
+            "4GiB",
+            "maximum size of the files for rows of queries that do not fit in memory"),
     REDIS_LISTEN("redis.listen", SettingType.ADDRESS, "", "listen address for Redis clients (TCP)"),
     REDIS_ANNOUNCE(
             "redis.announce",

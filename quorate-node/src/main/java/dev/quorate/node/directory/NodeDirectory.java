@@ -149,6 +149,11 @@ public final class NodeDirectory {
         return replaced().resolve(group + "-" + number + ".state");
     }
 
+    /// Rows of running queries that do not fit in memory.
+    public Path spills() {
+        return root.resolve("spills");
+    }
+
     /// Directory for state machines with files.
     public Path data() {
         return root.resolve("data");

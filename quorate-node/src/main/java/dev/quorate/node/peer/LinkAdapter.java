@@ -7,6 +7,7 @@ import dev.quorate.node.runtime.Mailbox;
 import dev.quorate.node.runtime.TraceLog;
 import dev.quorate.transport.Links;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.AnswerParts;
 import dev.quorate.wire.FeatureSet;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Passes link events to the reactor's mailbox. Decodes frames on the transport's thread, so that
@@ -37,6 +39,7 @@ public final class LinkAdapter implements Links.Listener {
     private volatile @Nullable Links links;
     private volatile @Nullable LivenessLane liveness;
     private volatile @Nullable PeerBook peers;
+    private volatile BiConsumer<NodeId, PeerMessage.QueryFrame> queries = (_, _) -> {};
     private volatile PeerMessage.@Nullable OwnAddress here;
 
     private record PeerLane(NodeId peer, int lane) {}
@@ -58,6 +61,11 @@ public final class LinkAdapter implements Links.Listener {
     /// Sets the receiver of gossip datagrams and link changes; before this call, they are ignored.
     public void deliverGossipTo(LivenessLane lane) {
         liveness = lane;
+    }
+
+    /// Sets the receiver of the frames of queries; before this call, they are ignored.
+    public void deliverQueriesTo(BiConsumer<NodeId, PeerMessage.QueryFrame> receiver) {
+        queries = receiver;
     }
 
     /// Sets the address book, and this node's address for each new link.
@@ -133,6 +141,8 @@ public final class LinkAdapter implements Links.Listener {
                 log.refused("our frames of type " + type + " by " + from + ": " + why.sentence());
             } else if (message instanceof PeerMessage.Gossip(Bytes datagram)) {
                 gossipReceived(from, datagram);
+            } else if (message instanceof PeerMessage.QueryFrame query) {
+                queries.accept(from, query);
             } else if (message instanceof PeerMessage.OwnAddress(long bootEpoch, String address)) {
                 addressReceived(from, new PeerMessage.PeerAddress(from, bootEpoch, address));
             } else if (message instanceof PeerMessage.PeerAddress place) {
@@ -147,6 +157,9 @@ public final class LinkAdapter implements Links.Listener {
             malformed.getAndIncrement();
             log.refused("a frame of " + bytes + " bytes from " + from + ": " + bad.getMessage());
             refuse(from, frame, bad);
+        } catch (MalformedBytes bad) {
+            malformed.getAndIncrement();
+            log.refused("a frame of a query from " + from + ": " + bad.getMessage());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.node.runtime;
 
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect.ForStateMachine;
+import dev.quorate.gather.ViewBorrower;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.Completions;
 import dev.quorate.lane.LaneLog;
@@ -87,6 +88,11 @@ public final class ApplyLanes {
                 worker.close(now);
             }
         };
+    }
+
+    /// Lets the queries of this node borrow the views of the machines.
+    public void lendViewsTo(ViewBorrower.Directory borrowers) {
+        workers.forEach(worker -> worker.lendViewsTo(borrowers));
     }
 
     /// Sizes of the data that the machines store. Any thread.

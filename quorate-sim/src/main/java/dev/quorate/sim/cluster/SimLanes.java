@@ -19,6 +19,7 @@ import dev.quorate.lane.StateMachineWorker;
 import dev.quorate.lane.StateStore;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.cluster.SimLog.Injected;
 import dev.quorate.storage.Journal;
 import dev.quorate.types.Bytes;
@@ -59,20 +60,21 @@ public final class SimLanes {
         long flushNanos = node.world().config.shell().flushEvery().toNanos();
         for (int i = 0; i < 2; i++) {
             long firstNanos = node.now().nanos() + node.random().nextLong(flushNanos);
-            machines.add(
-                    new SimLane<>(
-                            node,
-                            new StateMachineWorker(
-                                    factory,
-                                    snapshots,
-                                    StateStore.NONE,
-                                    new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
-                                    this::post,
-                                    log,
-                                    flushNanos,
-                                    firstNanos),
-                            this::applyNanos,
-                            () -> false));
+            StateMachineWorker worker =
+                    new StateMachineWorker(
+                            factory,
+                            snapshots,
+                            StateStore.NONE,
+                            new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
+                            this::post,
+                            log,
+                            flushNanos,
+                            firstNanos);
+            SimApplication application = node.world().application;
+            if (application != null) {
+                worker.lendViewsTo(ticket -> application.borrower(node.id(), ticket));
+            }
+            machines.add(new SimLane<>(node, worker, this::applyNanos, () -> false));
         }
         metadata =
                 new SimLane<>(

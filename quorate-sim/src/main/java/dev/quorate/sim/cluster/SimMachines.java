@@ -10,6 +10,7 @@ import dev.quorate.api.StateScan;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
+import dev.quorate.api.Viewable;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
@@ -51,7 +52,9 @@ final class SimMachines implements StateMachineFactory {
         StoredMachine machine = stored.computeIfAbsent(group, node.world().machines::create);
         StoredMachine running = machine.runBy(node.storage.build);
         if (running instanceof TransactionalStateMachine able) {
-            return new OpenedForTransactions(group, running, able);
+            return running instanceof Viewable<?> viewable
+                    ? new OpenedWithViews(group, running, able, viewable)
+                    : new OpenedForTransactions(group, running, able);
         }
         return running instanceof ShardedStateMachine sharded
                 ? new OpenedShards(group, running, sharded)
@@ -252,7 +255,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// The same with transactions.
-    private final class OpenedForTransactions extends OpenedShards
+    private class OpenedForTransactions extends OpenedShards
             implements TransactionalStateMachine, MaskedReader {
         private final TransactionalStateMachine able;
 
@@ -281,6 +284,34 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public Bytes read(Bytes query, SlotSet mask) {
             return ((MaskedReader) able).read(query, mask);
+        }
+    }
+
+    /// The same with views, which must be closed before their machine.
+    private final class OpenedWithViews extends OpenedForTransactions
+            implements Viewable<AutoCloseable> {
+        private final Viewable<?> viewable;
+        private final StoredMachine viewed;
+
+        OpenedWithViews(
+                GroupId group,
+                StoredMachine machine,
+                TransactionalStateMachine able,
+                Viewable<?> viewable) {
+            super(group, machine, able);
+            this.viewable = viewable;
+            viewed = machine;
+        }
+
+        @Override
+        public AutoCloseable view() {
+            return viewable.view();
+        }
+
+        @Override
+        public void close() {
+            viewed.close();
+            super.close();
         }
     }
 }

@@ -111,13 +111,15 @@ public final class SimNetwork {
             return;
         }
         PeerMessage delivered = random.chance(ENCODED_CHANCE) ? asBytes(message) : message;
-        if (message instanceof PeerMessage.Gossip || random.chance(ALONE_CHANCE)) {
+        boolean isQuery = message instanceof PeerMessage.QueryFrame;
+        if (message instanceof PeerMessage.Gossip || isQuery || random.chance(ALONE_CHANCE)) {
             deliverLater(from, to, List.of(delivered));
         } else {
             outgoing.get(slot(to)).add(delivered);
         }
         // links do not repeat frames, but Raft must tolerate it; a forwarded write need not
-        if (message instanceof PeerMessage.Raft && random.chance(faults.of(FaultKind.REPEAT))) {
+        if ((message instanceof PeerMessage.Raft || isQuery)
+                && random.chance(faults.of(FaultKind.REPEAT))) {
             deliverLater(from, to, List.of(delivered));
         }
     }

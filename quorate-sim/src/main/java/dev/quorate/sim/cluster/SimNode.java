@@ -8,6 +8,7 @@ import dev.quorate.core.TimedCore;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.Violation;
 import dev.quorate.sim.invariant.ApplierCheck;
@@ -206,11 +207,19 @@ public final class SimNode implements SimNetwork.Endpoint {
 
     @Override
     public void receive(NodeId from, PeerMessage message) {
-        if (mailbox.hasRoom()) {
+        SimApplication application = world.application;
+        if (application != null && message instanceof PeerMessage.QueryFrame frame) {
+            application.received(id, from, frame);
+        } else if (mailbox.hasRoom()) {
             post(new NodeInput.Received(from, message));
         } else if (message instanceof PeerMessage.Forward forward) {
             network.send(id, from, forward.overloaded());
         }
+    }
+
+    /// Sends a frame of a query, which does not pass the core.
+    public void send(NodeId to, PeerMessage.QueryFrame frame) {
+        network.send(id, to, frame);
     }
 
     private void planTurn() {

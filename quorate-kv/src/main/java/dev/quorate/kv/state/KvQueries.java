@@ -13,7 +13,6 @@ import dev.quorate.kv.command.KvQuery.Size;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.command.VShardSet;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -24,6 +23,7 @@ import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
+import dev.quorate.types.VShardSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes queries with the results of Redis.
 ///
 /// @see <a href="https://redis.io/docs/latest/commands/">Redis commands</a>
-final class Queries {
+final class KvQueries {
     private static final long NO_KEY = -2;
     private static final long NO_EXPIRY = -1;
     private static final long ANSWER_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
@@ -45,7 +45,7 @@ final class Queries {
     private final HashPages hashPages;
     private final Calls calls;
 
-    Queries(Keyspace keys) {
+    KvQueries(Keyspace keys) {
         this.keys = keys;
         this.pages = new KeyPages(keys);
         this.hashes = new Hashes(keys);

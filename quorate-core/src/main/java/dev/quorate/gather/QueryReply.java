@@ -1,0 +1,97 @@
+package dev.quorate.gather;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.query.Receipt;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The reply to a [QueryRequest].
+public sealed interface QueryReply {
+    /// The work is done.
+    ///
+    /// @param value the encoded result; empty if nothing was served
+    /// @param bytes the size of a round's output
+    record Result(
+            Bytes value,
+            long bytes,
+            List<Receipt.Part> served,
+            Map<GroupId, Outcome.Rejected> refused)
+            implements QueryReply {
+        /// The result of work that opens no views.
+        public Result(Bytes value, long bytes) {
+            this(value, bytes, List.of(), Map.of());
+        }
+    }
+
+    /// Answers a [QueryRequest.Fetch].
+    ///
+    /// @param blocks each a sequence of rows after their lengths
+    /// @param next the position of the next fetch; [#END] after the last rows (rule Q3)
+    record Blocks(List<Bytes> blocks, int next) implements QueryReply {
+        /// No rows follow.
+        public static final int END = -1;
+    }
+
+    /// The work has failed.
+    record Failure(Outcome.Rejected cause) implements QueryReply {}
+
+    /// Encodes the reply.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter();
+        switch (this) {
+            case Result result -> {
+                out.u8(0)
+                        .bytes(result.value())
+                        .i64(result.bytes())
+                        .bytes(new Receipt(result.served(), 0, 0).encode());
+                new TreeMap<>(result.refused())
+                        .forEach((group, cause) -> write(out.i64(group.value()), cause));
+            }
+            case Blocks(List<Bytes> blocks, int next) -> out.u8(1).list(blocks).i32(next);
+            case Failure(Outcome.Rejected cause) -> write(out.u8(2), cause);
+        }
+        return out.finish();
+    }
+
+    /// Decodes a reply.
+    ///
+    /// @throws IllegalArgumentException if it is none
+    static QueryReply decode(Bytes encoded) {
+        BytesReader in = new BytesReader(encoded);
+        QueryReply reply =
+                switch (in.below(3)) {
+                    case 0 ->
+                            new Result(
+                                    in.bytes(),
+                                    in.i64(),
+                                    Receipt.decode(in.bytes()).parts(),
+                                    readRefused(in));
+                    case 1 -> new Blocks(in.list(), in.i32());
+                    default -> new Failure(readCause(in));
+                };
+        in.end();
+        return reply;
+    }
+
+    private static Map<GroupId, Outcome.Rejected> readRefused(BytesReader in) {
+        Map<GroupId, Outcome.Rejected> refused = new TreeMap<>();
+        while (in.hasMore()) {
+            refused.put(new GroupId(in.i64()), readCause(in));
+        }
+        return refused;
+    }
+
+    private static void write(BytesWriter out, Outcome.Rejected cause) {
+        out.text(cause.code().name()).text(cause.retry().name()).text(cause.sentence());
+    }
+
+    private static Outcome.Rejected readCause(BytesReader in) {
+        return new Outcome.Rejected(
+                Outcome.Code.valueOf(in.text()), Outcome.Retry.valueOf(in.text()), null, in.text());
+    }
+}

@@ -1,0 +1,16 @@
+package dev.quorate.query;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.types.VShardSet;
+
+/// The view type of an [Operation] that reads the machine itself, on its lane.
+public interface GroupState {
+    /// The machine, which the operation must not change.
+    StateMachine machine();
+
+    /// The context for [StateMachine#query].
+    StateMachine.QueryContext context();
+
+    /// All vShards that the group may read now; the mask is a part of them.
+    VShardSet readable();
+}

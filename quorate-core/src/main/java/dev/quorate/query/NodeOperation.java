@@ -1,0 +1,10 @@
+package dev.quorate.query;
+
+/// Answers a request to one node, without reading a group: a forwarded plan, for example.
+///
+/// @param <Q> requests
+/// @param <P> results
+public non-sealed interface NodeOperation<Q, P> extends QueryFunction<Q, P> {
+    /// Runs on a query thread. After lost messages it may run again.
+    P run(Q request, Budget budget);
+}

@@ -1,0 +1,6 @@
+/// What applications implement for queries over many vShards; see `docs/queries.md`. Start with
+/// [dev.quorate.query.Operation].
+@NullMarked
+package dev.quorate.query;
+
+import org.jspecify.annotations.NullMarked;

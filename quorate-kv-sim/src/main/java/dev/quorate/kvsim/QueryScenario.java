@@ -1,0 +1,92 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.gather.QueryLimits;
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.sim.Violation;
+import dev.quorate.types.ClusterVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Gathers, streams, calls and jobs read unique items beside writes and transactions, while vShards
+/// move and groups are created and merged.
+public enum QueryScenario implements ApplicationScenario {
+    /// Faults of processes, links, disks and clocks; slow query threads.
+    QUERIES,
+    /// No faults: every query must be complete.
+    QUERIES_CALM,
+    /// Faults, with room for few queries and rows.
+    QUERIES_TINY,
+    /// No faults, but one node has no queries: every query must be complete.
+    QUERIES_UPGRADE;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public void play(SimCluster cluster) {
+        playCounting(cluster);
+    }
+
+    /// Runs the scenario, and returns how often each kind of call has succeeded.
+    Map<String, Integer> playCounting(SimCluster cluster) {
+        Prng random = cluster.random();
+        boolean isCalm = this == QUERIES_CALM || this == QUERIES_UPGRADE;
+        SimConfig config = StoreScenario.STORE_CALM.config(random);
+        SimQueries program = new SimQueries(cluster, setup(random, config, isCalm));
+        cluster.create(
+                program,
+                config,
+                isCalm ? Faults.NONE : TransactionScenario.anyFaults(random),
+                1,
+                ClusterVersion.LATEST);
+        try {
+            cluster.simulation().heal();
+            new ClusterRest(program).await();
+            program.repeat(Duration.ofMillis(80), program.clients::write);
+            program.repeat(Duration.ofMillis(random.pick(List.of(30, 80))), program.clients::read);
+            program.repeat(
+                    Duration.ofMillis(random.pick(List.of(100, 300))),
+                    new MoveOperator(program)::act);
+            cluster.storm(1);
+            program.check();
+            return program.counts;
+        } catch (Violation violation) {
+            throw violation;
+        } catch (RuntimeException bug) {
+            throw cluster.unsafe("a query failed", bug);
+        } finally {
+            program.close();
+        }
+    }
+
+    private SimQueries.Setup setup(Prng random, SimConfig config, boolean isCalm) {
+        boolean isTiny = this == QUERIES_TINY;
+        QueryLimits limits =
+                new QueryLimits(
+                        isTiny ? random.pick(List.of(1, 3)) : 256,
+                        isTiny
+                                ? 2 << 10
+                                : random.pick(List.of(isCalm ? 64 << 10 : 8 << 10, 1 << 20)),
+                        isTiny ? 1 << 10 : 1 << 20,
+                        random.pick(List.of(128, 1 << 10, 64 << 10)),
+                        1 << 20,
+                        random.pick(List.of(600_000_000L, 1_000_000_000L)));
+        return new SimQueries.Setup(
+                limits,
+                random.pick(List.of(0.0, 0.03)),
+                random.pick(List.of(0.0, 0.0, 0.2)),
+                this == QUERIES_UPGRADE && config.replicas() > 1
+                        ? 1 + random.nextInt(config.nodes())
+                        : 0,
+                random.nextBoolean(),
+                isCalm);
+    }
+}

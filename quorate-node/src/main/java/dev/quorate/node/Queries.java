@@ -1,0 +1,520 @@
+package dev.quorate.node;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.gather.CallEndpoint;
+import dev.quorate.gather.QueryReply;
+import dev.quorate.gather.QueryRequest;
+import dev.quorate.node.call.OpenSnapshot;
+import dev.quorate.node.query.BuiltInQueries;
+import dev.quorate.node.query.QueryHost;
+import dev.quorate.node.query.QueryOptions;
+import dev.quorate.node.query.RunningQuery;
+import dev.quorate.query.Gathered;
+import dev.quorate.query.NodeOperation;
+import dev.quorate.query.Operation;
+import dev.quorate.query.QueryFailure;
+import dev.quorate.query.QueryFunction;
+import dev.quorate.query.Receipt;
+import dev.quorate.query.ScanOperation;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// Queries over many vShards. Every vShard counts exactly once, also while it moves; otherwise the
+/// caller learns which are missing. Immutable and thread-safe: options return a changed copy.
+///
+/// ```java
+/// long count = node.queries().within(Duration.ofSeconds(2)).gather(COUNT, filter);
+/// ```
+///
+/// Methods block, and throw a [RejectedException] if there is no complete result.
+public final class Queries {
+    private static final Duration JOB_DEADLINE = Duration.ofMinutes(10);
+    private static final Duration DEADLINE_MAX = Duration.ofDays(1);
+    private static final int RESTARTS_MAX = 2;
+    private static final int CAUSES_SHOWN = 3;
+    private static final int TRACE_LENGTH_MAX = 512;
+
+    private final QueryHost host;
+    private final TransactionClient transactions;
+    private final QueryOptions options;
+
+    Queries(QueryHost host, TransactionClient transactions, QueryOptions options) {
+        this.host = host;
+        this.transactions = transactions;
+        this.options = options;
+    }
+
+    /// Lets the requests of all nodes name these functions on this node. Every node must register
+    /// them; a factory that is a [dev.quorate.query.QueryProvider] does so before the node serves.
+    public void register(QueryFunction<?, ?>... functions) {
+        Arrays.stream(functions).forEach(host::register);
+    }
+
+    // ---- options ----
+
+    private Queries with(Consumer<QueryOptions> change) {
+        return new Queries(host, transactions, options.with(change));
+    }
+
+    /// Another deadline than 5 seconds, or 10 minutes for jobs and streams.
+    public Queries within(Duration deadline) {
+        if (!deadline.isPositive() || deadline.compareTo(DEADLINE_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "a deadline must be above 0 and at most a day: " + deadline);
+        }
+        return with(changed -> changed.deadline = deadline);
+    }
+
+    /// Only these vShards, instead of all.
+    public Queries over(VShardSet vshards) {
+        if (vshards.isEmpty()) {
+            throw new IllegalArgumentException("a query needs at least one vShard");
+        }
+        return with(changed -> changed.vshards = vshards);
+    }
+
+    /// The vShards that queries cover.
+    public VShardSet vshards() {
+        return options.vshards;
+    }
+
+    /// Another read level than linearizable, for each vShard.
+    public Queries level(ReadLevel level) {
+        if (level instanceof ReadLevel.Snapshot) {
+            throw new IllegalArgumentException(
+                    "a view has the newest state only: use at(snapshot)");
+        }
+        return with(changed -> changed.level = level);
+    }
+
+    /// Reads each vShard in a state that is at least as new as in a receipt, at any read level. May
+    /// be repeated with further receipts.
+    public Queries atLeast(Receipt receipt) {
+        return with(changed ->
+                changed.notBefore =
+                        Stream.concat(options.notBefore.stream(), Stream.of(receipt)).toList());
+    }
+
+    /// Reads the moment of a snapshot, within its body.
+    public Queries at(ClusterSnapshot snapshot) {
+        QueryOptions.AtSnapshot moment = OpenSnapshot.momentOf(snapshot);
+        return with(changed -> changed.snapshot = moment);
+    }
+
+    /// Opens the views of each job or stream at one moment, which has each transaction completely
+    /// or not at all. Writers wait while the views open. Needs a
+    /// [dev.quorate.api.TransactionalStateMachine]; a gather becomes a job.
+    public Queries atOneMoment() {
+        return with(changed -> changed.consistency = QueryOptions.Consistency.ONE_MOMENT);
+    }
+
+    /// Like [#atOneMoment] if the machines have transactions and the level is linearizable.
+    public Queries atOneMomentIfPossible() {
+        return options.consistency == QueryOptions.Consistency.EACH_VSHARD
+                        && options.level.equals(ReadLevel.LINEARIZABLE)
+                ? with(changed ->
+                        changed.consistency = QueryOptions.Consistency.ONE_MOMENT_IF_POSSIBLE)
+                : this;
+    }
+
+    /// A lower memory limit on each node than half of `queries.memory`.
+    public Queries memory(long bytes) {
+        if (bytes < 1 << 10) {
+            throw new IllegalArgumentException("a query needs at least 1 KiB of memory: " + bytes);
+        }
+        return with(changed -> changed.memoryBytes = bytes);
+    }
+
+    /// Never asks a second replica because the first one is slow.
+    public Queries withoutHedging() {
+        return with(changed -> changed.hedges = false);
+    }
+
+    /// Passes a trace context, such as a W3C `traceparent`, to the functions and to `quorate
+    /// queries`.
+    public Queries traced(String traceContext) {
+        if (traceContext.length() > TRACE_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "a trace context has at most " + TRACE_LENGTH_MAX + " characters");
+        }
+        return with(changed -> changed.traceContext = traceContext);
+    }
+
+    /// Passes the receipt of each gather and each run of a job to a listener, before the result.
+    public Queries onReceipt(Consumer<Receipt> listener) {
+        return with(changed -> changed.receipts = options.receipts.andThen(listener));
+    }
+
+    /// The value of a setting of the whole cluster on this node; empty if it is not set.
+    public String sharedSetting(String name) {
+        return host.metadata().settings().getOrDefault(name, "");
+    }
+
+    // ---- one round ----
+
+    /// Runs an operation on all requested vShards, and combines the results.
+    public <Q, P> P gather(Operation<?, Q, P> operation, Q request) {
+        return complete(gatherPartial(operation, request));
+    }
+
+    /// Like [#gather], but returns what it has at the deadline.
+    public <Q, P> Gathered<P> gatherPartial(Operation<?, Q, P> operation, Q request) {
+        if (options.consistency == QueryOptions.Consistency.ONE_MOMENT
+                && options.snapshot == null) {
+            return job(
+                    job -> new Gathered.Complete<>(job.gather(operation, request), job.receipt()));
+        }
+        try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
+            RunningQuery.Scattered scattered =
+                    query.await(query.scatter(query.named(operation, request)));
+            requireSnapshot();
+            return gathered(scattered, operation, request);
+        } catch (QueryFailure failure) {
+            throw rejected(failure);
+        }
+    }
+
+    /// Like [#gather], without blocking; not at a snapshot or at one moment. The future completes
+    /// on a thread that may block, and cancelling it cancels the query.
+    public <Q, P> CompletableFuture<P> gatherAsync(Operation<?, Q, P> operation, Q request) {
+        if (options.snapshot != null
+                || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
+            throw new IllegalStateException("gatherAsync cannot read one moment: use gather");
+        }
+        CompletableFuture<P> result = new CompletableFuture<>();
+        try {
+            RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE));
+            var _ = result.whenComplete((_, _) -> query.close());
+            var _ =
+                    query.scatter(query.named(operation, request))
+                            .whenComplete((scattered, failure) ->
+                                    host.scheduler()
+                                            .spawn(() -> {
+                                                try {
+                                                    if (failure != null) {
+                                                        throw (QueryFailure) failure;
+                                                    }
+                                                    result.complete(
+                                                            complete(
+                                                                    gathered(
+                                                                            scattered, operation,
+                                                                            request)));
+                                                } catch (RuntimeException thrown) {
+                                                    result.completeExceptionally(
+                                                            thrown instanceof QueryFailure typed
+                                                                    ? rejected(typed)
+                                                                    : thrown);
+                                                }
+                                            }));
+        } catch (RuntimeException thrown) {
+            result.completeExceptionally(
+                    thrown instanceof QueryFailure typed ? rejected(typed) : thrown);
+        }
+        return result;
+    }
+
+    private <Q, P> Gathered<P> gathered(
+            RunningQuery.Scattered scattered, Operation<?, Q, P> operation, Q request) {
+        options.receipts.accept(scattered.receipt());
+        Optional<P> value =
+                combine(
+                        scattered.answers(),
+                        operation,
+                        (left, right) -> operation.combine(request, left, right));
+        if (scattered.missing().isEmpty()) {
+            return new Gathered.Complete<>(value.orElseThrow(), scattered.receipt());
+        }
+        host.count(QueryHost.Event.FAILURE, 1);
+        return new Gathered.Partial<>(value, scattered.missing(), scattered.receipt());
+    }
+
+    static <P> Optional<P> combine(
+            List<RunningQuery.Answer> answers,
+            QueryFunction<?, P> function,
+            BinaryOperator<P> combiner) {
+        return answers.stream()
+                .map(answer ->
+                        function.results().decode(((QueryReply.Result) answer.reply()).value()))
+                .reduce(combiner);
+    }
+
+    private <P> P complete(Gathered<P> gathered) {
+        return switch (gathered) {
+            case Gathered.Complete<P> complete -> complete.value();
+            case Gathered.Partial<P> partial ->
+                    throw new RejectedException(incomplete(partial.missing()));
+        };
+    }
+
+    private Outcome.Rejected incomplete(Map<Outcome.Rejected, VShardSet> missing) {
+        StringBuilder message =
+                new StringBuilder(
+                        String.format(
+                                Locale.ROOT,
+                                "%,d of %,d vShards are missing",
+                                missing.values().stream().mapToInt(VShardSet::size).sum(),
+                                options.vshards.size()));
+        missing.entrySet().stream()
+                .limit(CAUSES_SHOWN)
+                .forEach(part ->
+                        message.append("; ")
+                                .append(part.getValue())
+                                .append(": ")
+                                .append(part.getKey().sentence()));
+        if (missing.size() > CAUSES_SHOWN) {
+            message.append("; gatherPartial lists the others");
+        }
+        Outcome.Rejected first = missing.keySet().iterator().next();
+        return new Outcome.Rejected(first.code(), first.retry(), null, message.toString());
+    }
+
+    /// Runs an operation on one vShard, in whichever group it is.
+    public <Q, P> P call(VShardId vshard, Operation<?, Q, P> operation, Q request) {
+        return over(VShardSet.of(List.of(vshard))).gather(operation, request);
+    }
+
+    /// Runs an operation on one node.
+    public <Q, P> P call(NodeId node, NodeOperation<Q, P> operation, Q request) {
+        try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
+            var work = new QueryRequest.OnNode(query.named(operation, request));
+            while (true) {
+                try {
+                    return resultOf(query.await(query.call(node, work)), operation);
+                } catch (QueryFailure failure) {
+                    // the node lacks the caller's catalog; the deadline ends the loop
+                    if (failure.outcome().code() != Outcome.Code.CHANGE_UNDER_WAY) {
+                        throw failure;
+                    }
+                    host.scheduler().sleep(CallEndpoint.TICK_NANOS);
+                }
+            }
+        } catch (QueryFailure failure) {
+            throw rejected(failure);
+        }
+    }
+
+    private static <P> P resultOf(RunningQuery.Answer answer, QueryFunction<?, P> function) {
+        return function.results().decode(((QueryReply.Result) answer.reply()).value());
+    }
+
+    // ---- jobs and streams ----
+
+    /// Lists the rows of a scan, which are computed as the caller takes them. The stream must be
+    /// closed. It throws a [RejectedException] instead of ending early.
+    public <Q, R> Stream<R> stream(ScanOperation<?, Q, R> scan, Q request) {
+        return streamJob(scan.name(), job -> job.stream(scan, request));
+    }
+
+    /// Opens views of all requested vShards, and runs rounds on them. If a node loses its part, the
+    /// body runs again on new views, twice at most, and never at the caller's snapshot.
+    public <R> R job(Function<Job, R> body) {
+        return job("job", body);
+    }
+
+    /// The same with a name for `quorate queries`.
+    public <R> R job(String name, Function<Job, R> body) {
+        return restarting(
+                name,
+                (query, job) -> {
+                    try (query) {
+                        return body.apply(job);
+                    }
+                });
+    }
+
+    /// Like [#job], for a body that ends with a stream of the job. The job lasts until the returned
+    /// stream ends or is closed; once it has a row, it is not restarted.
+    public <R> Stream<R> streamJob(String name, Function<Job, Stream<R>> body) {
+        return restarting(
+                name,
+                (query, job) -> {
+                    Iterator<R> rows = body.apply(job).iterator();
+                    var _ = rows.hasNext();
+                    return streamOf(
+                                    new Iterator<R>() {
+                                        @Override
+                                        public boolean hasNext() {
+                                            try {
+                                                if (rows.hasNext()) {
+                                                    return true;
+                                                }
+                                                query.close();
+                                                return false;
+                                            } catch (QueryFailure failure) {
+                                                query.close();
+                                                throw rejected(failure);
+                                            }
+                                        }
+
+                                        @Override
+                                        public R next() {
+                                            if (!hasNext()) {
+                                                throw new NoSuchElementException();
+                                            }
+                                            return rows.next();
+                                        }
+                                    })
+                            .onClose(query::close);
+                });
+    }
+
+    static <R> Stream<R> streamOf(Iterator<R> rows) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false);
+    }
+
+    /// @param body closes the query, now or later, unless it throws
+    private <R> R restarting(String name, BiFunction<RunningQuery, Job, R> body) {
+        long deadlineNanos = deadlineNanos(JOB_DEADLINE);
+        for (int restarts = 0; ; restarts++) {
+            RunningQuery query = null;
+            boolean hasOpened = false;
+            try {
+                query = begin(name, deadlineNanos);
+                Job job = open(query, deadlineNanos);
+                hasOpened = true;
+                R result = body.apply(query, job);
+                query = null;
+                return result;
+            } catch (QueryFailure failure) {
+                boolean isLost = hasOpened && failure.outcome().code() == Outcome.Code.STOPPING;
+                if (!isLost || restarts == RESTARTS_MAX || options.snapshot != null) {
+                    throw rejected(failure);
+                }
+                host.count(QueryHost.Event.RESTART, 1);
+            } finally {
+                if (query != null) {
+                    query.close();
+                }
+            }
+        }
+    }
+
+    private Job open(RunningQuery query, long deadlineNanos) {
+        // a job is long, but missing vShards should be reported soon
+        long openNanos =
+                options.deadline == null ? deadlineNanos(Shards.DEFAULT_DEADLINE) : deadlineNanos;
+        RunningQuery.Scattered opened = null;
+        if (options.consistency != QueryOptions.Consistency.EACH_VSHARD
+                && options.snapshot == null) {
+            try {
+                opened =
+                        transactions.underSnapshot(
+                                options.deadline,
+                                () ->
+                                        query.await(
+                                                query.open(
+                                                        ReadLevel.LINEARIZABLE,
+                                                        deadlineNanos(Shards.DEFAULT_DEADLINE))));
+            } catch (RejectedException refused) {
+                if (refused.outcome().code() != Outcome.Code.UNSUPPORTED
+                        || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
+                    throw new QueryFailure(refused.outcome());
+                }
+            }
+        }
+        opened = opened == null ? query.await(query.open(options.level, openNanos)) : opened;
+        requireSnapshot();
+        if (!opened.missing().isEmpty()) {
+            throw new QueryFailure(incomplete(opened.missing()));
+        }
+        options.receipts.accept(opened.receipt());
+        return new Job(query, opened);
+    }
+
+    private RunningQuery begin(String name, long deadlineNanos) {
+        requireSnapshot();
+        return host.begin(name, options, deadlineNanos);
+    }
+
+    private void requireSnapshot() {
+        if (options.snapshot != null) {
+            options.snapshot.requireOpen().run();
+        }
+    }
+
+    private long deadlineNanos(Duration usual) {
+        return host.scheduler().nanos()
+                + Objects.requireNonNullElse(options.deadline, usual).toNanos();
+    }
+
+    private RejectedException rejected(QueryFailure failure) {
+        host.count(QueryHost.Event.FAILURE, 1);
+        return new RejectedException(failure.outcome());
+    }
+
+    // ---- operation ----
+
+    /// The figures of this node.
+    public QueryStatus status() {
+        return host.status();
+    }
+
+    /// The queries in progress on all nodes, the oldest first.
+    public QueryStatus.Listing running() {
+        List<NodeId> unanswered = new ArrayList<>();
+        return new QueryStatus.Listing(
+                callAllNodes(BuiltInQueries.listing(host), 0, unanswered).stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(QueryStatus.Running::age).reversed())
+                        .toList(),
+                unanswered);
+    }
+
+    /// Cancels a query, on whichever node coordinates it.
+    ///
+    /// @return false if no node that has answered runs it
+    public boolean cancel(long id) {
+        return callAllNodes(BuiltInQueries.cancelling(host), id, new ArrayList<>()).contains(1L);
+    }
+
+    private <P> List<P> callAllNodes(
+            NodeOperation<Long, P> operation, long request, List<NodeId> unanswered) {
+        List<P> results = new ArrayList<>();
+        try (RunningQuery query = begin(operation.name(), deadlineNanos(Duration.ofSeconds(1)))) {
+            Map<NodeId, CompletableFuture<RunningQuery.Answer>> calls = new TreeMap<>();
+            host.view()
+                    .nodes()
+                    .forEach(node ->
+                            calls.put(
+                                    node.id(),
+                                    query.call(
+                                            node.id(),
+                                            new QueryRequest.OnNode(
+                                                    query.named(operation, request)))));
+            calls.forEach((node, call) -> {
+                try {
+                    results.add(resultOf(query.await(call), operation));
+                } catch (QueryFailure _) {
+                    unanswered.add(node);
+                }
+            });
+        } catch (QueryFailure failure) {
+            throw rejected(failure);
+        }
+        return results;
+    }
+}

@@ -1,0 +1,35 @@
+package dev.quorate.node.query;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.gather.QueryLimits;
+import dev.quorate.gather.SpillFiles;
+import dev.quorate.gather.ViewBorrower;
+import dev.quorate.gather.WorkBudget;
+import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// What the queries of a node need from its process.
+///
+/// @param lane runs short tasks one at a time, in order
+/// @param threads run operations
+/// @param borrowers the queries that wait for a view, by ticket; thread-safe
+public record QueryPorts(
+        QueryLimits limits,
+        Executor lane,
+        Executor threads,
+        WorkBudget.Timer timer,
+        SpillFiles files,
+        Peers peers,
+        Map<Long, ViewBorrower> borrowers) {
+    /// The links to other nodes.
+    public interface Peers {
+        /// Why a peer cannot get frames of queries now; null if it can.
+        Outcome.@Nullable Rejected refusal(NodeId peer);
+
+        /// Sends a frame, which may be lost.
+        void send(NodeId to, PeerMessage.QueryFrame frame);
+    }
+}

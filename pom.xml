@@ -26,6 +26,7 @@
     <module>quorate-admin</module>
     <module>quorate-sim</module>
     <module>quorate-kv-sim</module>
+    <module>quorate-query</module>
     <module>quorate-app</module>
     <module>quorate-bench</module>
     <module>quorate-peers</module>
@@ -42,6 +43,8 @@
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <datasketches.version>9.1.0</datasketches.version>
+    <duckdb.version>1.5.6.0</duckdb.version>
     <errorprone.version>2.52.0</errorprone.version>
     <helidon.version>4.5.0</helidon.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -49,19 +52,24 @@
     <japicmp.version>0.24.2</japicmp.version>
     <jctools.version>4.0.5</jctools.version>
     <jedis.version>6.0.0</jedis.version>
+    <jgrapht.version>1.5.3</jgrapht.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <jts.version>1.20.0</jts.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <logback.version>1.6.6</logback.version>
+    <lucene.version>10.6.0</lucene.version>
     <micrometer.version>1.16.9</micrometer.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <chicory.version>1.5.1</chicory.version>
     <redisson.version>3.52.0</redisson.version>
+    <roaring.version>1.6.30</roaring.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-session.version>4.0.6</spring-session.version>
+    <tpch.version>1.4</tpch.version>
     <!-- flags every JVM of ours runs with: native QUIC and RocksDB need native access -->
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
@@ -97,6 +105,14 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+      <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><version>${datasketches.version}</version></dependency>
+      <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
+      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>${roaring.version}</version></dependency>
+      <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
+      <dependency><groupId>org.jgrapht</groupId><artifactId>jgrapht-core</artifactId><version>${jgrapht.version}</version></dependency>
+      <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
       <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -407,6 +423,7 @@
                 <include>dev/quorate/node/directory/*.java</include>
                 <include>dev/quorate/node/identity/*.java</include>
                 <include>dev/quorate/placement/*.java</include>
+                <include>dev/quorate/query/*.java</include>
                 <include>dev/quorate/raft/*.java</include>
                 <include>dev/quorate/service/*.java</include>
                 <include>dev/quorate/sim/*.java</include>

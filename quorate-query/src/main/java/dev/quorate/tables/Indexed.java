@@ -1,0 +1,30 @@
+package dev.quorate.tables;
+
+import dev.quorate.types.VShardSet;
+import java.io.IOException;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.util.FixedBitSet;
+
+/// An engine's view that is a Lucene index. Text, HNSW and spatial searches read the fields of
+/// [LuceneFields#addSearchable].
+public interface Indexed {
+    /// The index, which the view keeps open.
+    IndexReader reader();
+
+    /// The live documents of a segment that are rows of a table in these vShards. The caller does
+    /// not change the set; statistics are cached for as long as the same one is returned.
+    FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)
+            throws IOException;
+
+    /// Reads the rows of a segment.
+    ///
+    /// @param table has only the columns that the query needs, in the order of the cursor
+    Documents rows(LeafReaderContext segment, Table table) throws IOException;
+
+    /// The row of one document.
+    interface Documents extends RowValues {
+        /// Moves to a document that is not before the present one.
+        void moveTo(int document);
+    }
+}

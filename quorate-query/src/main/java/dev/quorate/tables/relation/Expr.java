@@ -1,0 +1,261 @@
+package dev.quorate.tables.relation;
+
+import dev.quorate.query.Formats;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.RowValues;
+import dev.quorate.tables.ValueType;
+import dev.quorate.tables.Values;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// An expression on the columns of a row, with SQL's rules for null. It is data, which travels to
+/// the nodes. Operands that are no `Expr` are constants.
+///
+/// Integers and decimals are exact: an overflow is an error. Division gives a floating-point
+/// number.
+public final class Expr {
+    /// Deeper expressions would overflow the stack.
+    private static final int DEPTH_MAX = 200;
+
+    private static final List<Op> OPS = List.of(Op.values());
+
+    /// The order is part of the format: append only.
+    enum Op {
+        COLUMN,
+        CONSTANT,
+        PLUS,
+        MINUS,
+        TIMES,
+        DIVIDED,
+        FLOOR,
+        DECIMAL,
+        EQ,
+        NE,
+        LT,
+        LE,
+        GT,
+        GE,
+        AND,
+        OR,
+        NOT,
+        IS_NULL,
+        LIKE,
+        IN,
+        IF
+    }
+
+    /// Holds for every row.
+    public static final Expr TRUE = constant(true);
+
+    final Op op;
+    final List<Expr> operands;
+    final Object value;
+    private final int depth;
+
+    private Expr(Op op, List<Expr> operands, Object value) {
+        this.op = op;
+        this.operands = operands;
+        this.value = value;
+        depth = 1 + operands.stream().mapToInt(operand -> operand.depth).max().orElse(0);
+        InvalidInput.requireRange("depth of an expression", depth, 1, DEPTH_MAX);
+    }
+
+    /// The value of a column.
+    public static Expr column(String name) {
+        return new Expr(Op.COLUMN, List.of(), name);
+    }
+
+    /// A constant of an ordered [ValueType].
+    public static Expr constant(Object value) {
+        Object widened =
+                Values.widen(
+                        Objects.requireNonNull(value, "a constant cannot be null: use isNull()"));
+        if (!ValueType.of(widened).isOrdered()) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    "constant",
+                    "expressions cannot use a " + ValueType.of(widened));
+        }
+        return new Expr(Op.CONSTANT, List.of(), widened);
+    }
+
+    private Expr apply(Op next, Object... others) {
+        List<Expr> all =
+                new ArrayList<>(
+                        op == next && (op == Op.AND || op == Op.OR) ? operands : List.of(this));
+        for (Object other : others) {
+            all.add(other instanceof Expr expr ? expr : constant(other));
+        }
+        return new Expr(next, List.copyOf(all), "");
+    }
+
+    /// The sum.
+    public Expr plus(Object other) {
+        return apply(Op.PLUS, other);
+    }
+
+    /// The difference.
+    public Expr minus(Object other) {
+        return apply(Op.MINUS, other);
+    }
+
+    /// The product.
+    public Expr times(Object other) {
+        return apply(Op.TIMES, other);
+    }
+
+    /// The quotient.
+    public Expr dividedBy(Object other) {
+        return apply(Op.DIVIDED, other);
+    }
+
+    /// The greatest multiple of `width` that is not above this integer.
+    public Expr floorTo(long width) {
+        InvalidInput.requireRange("width", (double) width, 1, Double.MAX_VALUE);
+        return apply(Op.FLOOR, width);
+    }
+
+    /// This integer as a decimal, whose sums have no limit.
+    public Expr asDecimal() {
+        return apply(Op.DECIMAL);
+    }
+
+    /// Whether it is equal.
+    public Expr eq(Object other) {
+        return apply(Op.EQ, other);
+    }
+
+    /// Whether it is not equal.
+    public Expr ne(Object other) {
+        return apply(Op.NE, other);
+    }
+
+    /// Whether it is less.
+    public Expr lt(Object other) {
+        return apply(Op.LT, other);
+    }
+
+    /// Whether it is less or equal.
+    public Expr le(Object other) {
+        return apply(Op.LE, other);
+    }
+
+    /// Whether it is greater.
+    public Expr gt(Object other) {
+        return apply(Op.GT, other);
+    }
+
+    /// Whether it is greater or equal.
+    public Expr ge(Object other) {
+        return apply(Op.GE, other);
+    }
+
+    /// Whether it is within two bounds, which are inclusive.
+    public Expr between(Object least, Object most) {
+        return ge(least).and(le(most));
+    }
+
+    /// Whether it is one of these constants.
+    public Expr in(Collection<?> constants) {
+        return apply(Op.IN, constants.stream().map(Expr::constant).toArray());
+    }
+
+    /// Whether this string matches a pattern, in which `%` is any text and `_` any character.
+    public Expr like(String pattern) {
+        return apply(Op.LIKE, pattern);
+    }
+
+    /// Whether it is null.
+    public Expr isNull() {
+        return apply(Op.IS_NULL);
+    }
+
+    /// Whether both hold.
+    public Expr and(Expr other) {
+        return equals(TRUE) ? other : apply(Op.AND, other);
+    }
+
+    /// Whether either holds.
+    public Expr or(Expr other) {
+        return apply(Op.OR, other);
+    }
+
+    /// Whether this does not hold.
+    public Expr not() {
+        return apply(Op.NOT);
+    }
+
+    /// The first value if this holds, otherwise the second one.
+    public Expr choose(Object then, Object otherwise) {
+        return apply(Op.IF, then, otherwise);
+    }
+
+    /// The names of the columns that it reads.
+    public Set<String> columns() {
+        Set<String> names = new LinkedHashSet<>();
+        if (op == Op.COLUMN) {
+            names.add((String) value);
+        }
+        operands.forEach(operand -> names.addAll(operand.columns()));
+        return names;
+    }
+
+    /// This condition for rows with these columns; null counts as false.
+    ///
+    /// @throws InvalidInput if a column is unknown, or types do not fit
+    public Predicate<RowValues> test(List<Column> columns) {
+        Evaluator condition = Evaluator.of(this, columns).require(ValueType.BOOLEAN);
+        return row -> condition.valueOf(row) instanceof Boolean holds && holds;
+    }
+
+    /// Appends the expression.
+    public BytesWriter writeTo(BytesWriter out) {
+        return Formats.writeAll(
+                Values.write(out.choice(OPS, op), value),
+                operands,
+                operand -> operand.writeTo(out));
+    }
+
+    /// Reads what [#writeTo] wrote.
+    public static Expr read(BytesReader in) {
+        Op op = in.choice(OPS);
+        Object value = Objects.requireNonNull(Values.read(in));
+        return new Expr(op, Formats.readAll(in, Expr::read), value);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Expr that
+                && op == that.op
+                && value.equals(that.value)
+                && operands.equals(that.operands);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(op.name(), value, operands);
+    }
+
+    @Override
+    public String toString() {
+        return operands.isEmpty()
+                ? value.toString()
+                : operands.stream()
+                        .limit(4)
+                        .map(Expr::toString)
+                        .collect(
+                                Collectors.joining(
+                                        ", ", op.name().toLowerCase(Locale.ROOT) + "(", ")"));
+    }
+}

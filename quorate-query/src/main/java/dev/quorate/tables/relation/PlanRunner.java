@@ -1,0 +1,85 @@
+package dev.quorate.tables.relation;
+
+import dev.quorate.query.Budget;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.RowValues;
+import dev.quorate.tables.Scannable;
+import dev.quorate.types.VShardSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Runs a plan on one thread.
+///
+/// @param leaves produces the rows of each [PlanNode.Scan] and [PlanNode.Input]
+record PlanRunner(Function<PlanNode, RowProducer> leaves, Budget budget) {
+    static Scannable.Cursor open(
+            Scannable view, VShardSet mask, PlanNode.Scan scan, Budget budget) {
+        return view.scan(scan.table(), mask.intersection(scan.vshards()), budget);
+    }
+
+    /// The rows of a scan in one view.
+    static RowProducer scan(Scannable view, VShardSet mask, PlanNode scan, Budget budget) {
+        return consumer -> {
+            Scannable.Cursor rows = open(view, mask, (PlanNode.Scan) scan, budget);
+            while (rows.next()) {
+                consumer.accept(rows);
+            }
+        };
+    }
+
+    void run(PlanNode node, Consumer<RowValues> out) {
+        switch (node) {
+            case PlanNode.Scan _, PlanNode.Input _ -> leaves.apply(node).forEach(out);
+            case PlanNode.Filter _, PlanNode.Project _ -> run(node.core(), pipe(node, out));
+            case PlanNode.Union union -> union.inputs().forEach(side -> run(side, out));
+            case PlanNode.Join join ->
+                    new HashJoin(join, budget, out)
+                            .join(rowsOf(join.left()), rowsOf(join.right()), 0);
+            case PlanNode.Sort sort -> new RowSorter(sort, budget).run(rowsOf(sort.input()), out);
+            case PlanNode.Group group -> {
+                switch (group.phase()) {
+                    case PARTIAL ->
+                            new HashGrouping(group, budget).partial(rowsOf(group.input()), out);
+                    case FINAL ->
+                            new HashGrouping(group, budget).finish(rowsOf(group.input()), out);
+                    case WHOLE ->
+                            run(
+                                    group.as(
+                                            PlanNode.Phase.FINAL,
+                                            group.as(PlanNode.Phase.PARTIAL, group.input())),
+                                    out);
+                }
+            }
+        }
+    }
+
+    private RowProducer rowsOf(PlanNode node) {
+        return consumer -> run(node, consumer);
+    }
+
+    /// Takes the rows of the node's [PlanNode#core], and passes on the node's own.
+    static Consumer<RowValues> pipe(PlanNode node, Consumer<RowValues> out) {
+        if (node instanceof PlanNode.Filter(PlanNode input, Expr condition)) {
+            Predicate<RowValues> holds = condition.test(input.columns());
+            return pipe(
+                    input,
+                    row -> {
+                        if (holds.test(row)) {
+                            out.accept(row);
+                        }
+                    });
+        }
+        if (node instanceof PlanNode.Project project) {
+            List<Column> source = project.input().columns();
+            Evaluator[] values =
+                    project.values().stream()
+                            .map(value -> Evaluator.of(value, source))
+                            .toArray(Evaluator[]::new);
+            // a value is computed only when it is read
+            return pipe(project.input(), row -> out.accept(column -> values[column].valueOf(row)));
+        }
+        return out;
+    }
+}

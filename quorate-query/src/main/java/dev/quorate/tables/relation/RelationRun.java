@@ -1,0 +1,77 @@
+package dev.quorate.tables.relation;
+
+import dev.quorate.node.Queries;
+import dev.quorate.tables.Tuple;
+import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses how a plan runs: as one gather if its result is small, as a stream if it only filters
+/// and projects, and otherwise as a job.
+final class RelationRun {
+    private RelationRun() {}
+
+    static Stream<Tuple> start(PlanNode whole, Queries asked) {
+        PlanNode plan = ColumnPruning.of(whole);
+        Queries queries =
+                Relation.narrow(
+                        asked,
+                        plan.all()
+                                .map(node ->
+                                        node instanceof PlanNode.Scan scan
+                                                ? scan.vshards()
+                                                : VShardSet.NONE)
+                                .reduce(VShardSet.NONE, VShardSet::union));
+        if (plan.core() instanceof PlanNode.Scan) {
+            return queries.stream(RelationFunctions.SCAN, plan);
+        }
+        if (plan.all().anyMatch(node -> node.inputs().size() > 1)) {
+            return queries.atOneMomentIfPossible()
+                    .streamJob("quorate.join", job -> new JobPlanner(job).run(plan));
+        }
+        List<Tuple> gathered = gather(plan, queries);
+        return gathered != null
+                ? gathered.stream()
+                : queries.streamJob("quorate.relation", job -> new JobPlanner(job).run(plan));
+    }
+
+    /// Gathers the lowest aggregation or limit, and runs the steps above it here; null if that
+    /// result may be large.
+    private static @Nullable List<Tuple> gather(PlanNode plan, Queries queries) {
+        PlanNode lowest = plan.all().filter(RelationRun::isLowest).findFirst().orElseThrow();
+        if (lowest instanceof PlanNode.Sort sort && sort.limit() > RowSorter.TOP_MAX) {
+            return null;
+        }
+        PlanNode remote =
+                lowest instanceof PlanNode.Group group
+                        ? group.as(PlanNode.Phase.PARTIAL, group.input())
+                        : lowest;
+        RelationFunctions.SmallResult gathered = queries.gather(RelationFunctions.GATHER, remote);
+        if (gathered.isTooLarge()) {
+            return null;
+        }
+        int width = plan.columns().size();
+        List<Tuple> rows = new ArrayList<>();
+        new PlanRunner(_ -> gathered.rows()::forEach, CallerBudget.INSTANCE)
+                .run(
+                        local(plan, new PlanNode.Input(0, remote.columns())),
+                        row -> rows.add(Tuple.copyOf(row, width)));
+        return rows;
+    }
+
+    private static boolean isLowest(PlanNode node) {
+        return !node.isRowwise() && node.inputs().getFirst().core() instanceof PlanNode.Scan;
+    }
+
+    /// The steps of the caller, on the gathered rows.
+    private static PlanNode local(PlanNode node, PlanNode gathered) {
+        if (isLowest(node)) {
+            return node instanceof PlanNode.Group group
+                    ? group.as(PlanNode.Phase.FINAL, gathered)
+                    : gathered;
+        }
+        return node.on(List.of(local(node.inputs().getFirst(), gathered)));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorate.tables.relation;
+
+import dev.quorate.tables.Column;
+import dev.quorate.tables.RowValues;
+import dev.quorate.tables.ValueType;
+import dev.quorate.tables.Values;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One key of an order. NaN and null come last in both directions.
+public record SortKey(String column, boolean isDescending) {
+    /// The least value first.
+    public static SortKey ascending(String column) {
+        return new SortKey(column, /* isDescending= */ false);
+    }
+
+    /// The greatest value first.
+    public static SortKey descending(String column) {
+        return new SortKey(column, /* isDescending= */ true);
+    }
+
+    /// The total order of rows with these columns: by the keys, and then by all other ordered
+    /// columns, the row's key first (rule Q9).
+    public static Comparator<RowValues> order(List<SortKey> keys, List<Column> columns) {
+        List<Integer> first =
+                keys.stream()
+                        .map(key ->
+                                Evaluator.of(Expr.column(key.column), columns)
+                                        .requireOrdered()
+                                        .column())
+                        .toList();
+        Stream<Integer> rest =
+                IntStream.range(0, columns.size())
+                        .boxed()
+                        .filter(i -> columns.get(i).type().isOrdered() && !first.contains(i))
+                        .sorted(Comparator.comparing(i -> !isKey(columns.get(i))));
+        int[] order = Stream.concat(first.stream(), rest).mapToInt(i -> i).toArray();
+        int[] signs =
+                IntStream.range(0, order.length)
+                        .map(i -> i < keys.size() && keys.get(i).isDescending ? -1 : 1)
+                        .toArray();
+        boolean[] isInteger = new boolean[order.length];
+        for (int i = 0; i < order.length; i++) {
+            isInteger[i] = columns.get(order[i]).type() == ValueType.LONG;
+        }
+        return (left, right) -> {
+            for (int i = 0; i < order.length; i++) {
+                int at = order[i];
+                int result =
+                        isInteger[i] && !left.isNull(at) && !right.isNull(at)
+                                ? signs[i] * Long.compare(left.getLong(at), right.getLong(at))
+                                : compare(left.get(at), right.get(at), signs[i]);
+                if (result != 0) {
+                    return result;
+                }
+            }
+            return 0;
+        };
+    }
+
+    /// Whether a column has the keys of a table, perhaps under a prefix.
+    static boolean isKey(Column column) {
+        return column.name().equals(Column.KEY) || column.name().endsWith("." + Column.KEY);
+    }
+
+    private static int compare(@Nullable Object left, @Nullable Object right, int sign) {
+        if (left == null || right == null) {
+            return Boolean.compare(left == null, right == null);
+        }
+        boolean hasNaN =
+                left instanceof Double a && right instanceof Double b && (a.isNaN() || b.isNaN());
+        return (hasNaN ? 1 : sign) * Integer.signum(Values.compare(left, right));
+    }
+}

@@ -1,0 +1,129 @@
+package dev.quorate.tables.search;
+
+import dev.quorate.query.Budget;
+import dev.quorate.query.Formats;
+import dev.quorate.query.Operation;
+import dev.quorate.service.Codec;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.Indexed;
+import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.RowValues;
+import dev.quorate.tables.Table;
+import dev.quorate.tables.Values;
+import dev.quorate.tables.relation.Expr;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardSet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.util.FixedBitSet;
+
+/// A search, as it travels.
+///
+/// @param position of the searched column
+/// @param fetched how many of the first columns a hit has
+/// @param count most hits
+record SearchRequest(
+        Table table, int position, int fetched, Expr filter, int count, Bytes parameters) {
+    static final Codec<SearchRequest> FORMAT =
+            Formats.of(
+                    (out, one) ->
+                            one.filter
+                                    .writeTo(
+                                            one.table
+                                                    .writeTo(out)
+                                                    .i32(one.position)
+                                                    .i32(one.fetched))
+                                    .i32(one.count)
+                                    .bytes(one.parameters),
+                    in ->
+                            new SearchRequest(
+                                    Table.read(in),
+                                    in.i32(),
+                                    in.i32(),
+                                    Expr.read(in),
+                                    in.i32(),
+                                    in.bytes()));
+
+    private static final Codec<List<Hit>> HITS =
+            Formats.of(
+                    (out, hits) ->
+                            Formats.writeAll(
+                                    Column.write(
+                                            out,
+                                            hits.isEmpty()
+                                                    ? List.of()
+                                                    : hits.getFirst().row().columns()),
+                                    hits,
+                                    hit ->
+                                            out.bytes(hit.row().values().encode())
+                                                    .i64(Double.doubleToLongBits(hit.score()))),
+                    in -> {
+                        List<Column> columns = Column.read(in);
+                        return Formats.readAll(
+                                in,
+                                _ ->
+                                        new Hit(
+                                                new Row(columns, Values.decode(in.bytes())),
+                                                Double.longBitsToDouble(in.i64())));
+                    });
+
+    /// Searches one group.
+    interface Search<V> {
+        void run(V view, VShardSet mask, SearchRequest request, BestHits hits, Budget budget)
+                throws IOException;
+    }
+
+    /// The operation that returns the hits with the lowest scores.
+    static <V> Operation<V, SearchRequest, List<Hit>> operation(
+            String name, Class<V> view, Search<V> search) {
+        return Operation.of(
+                name,
+                view,
+                FORMAT,
+                HITS,
+                (opened, mask, request, budget) -> {
+                    BestHits hits = new BestHits(request, budget);
+                    try {
+                        search.run(opened, mask, request, hits, budget);
+                    } catch (IOException failure) {
+                        throw new UncheckedIOException(failure);
+                    }
+                    return hits.finish();
+                },
+                (request, left, right) -> Hit.merge(left, right, Hit.NEAREST_FIRST, request.count));
+    }
+
+    Column column() {
+        return table.columns().get(position);
+    }
+
+    String field() {
+        return LuceneFields.name(table, column());
+    }
+
+    /// The documents of a segment that are in the mask and pass the filter.
+    FixedBitSet eligible(Indexed view, LeafReaderContext segment, VShardSet mask, Budget budget)
+            throws IOException {
+        FixedBitSet all = view.documents(segment, table, mask);
+        if (filter.equals(Expr.TRUE)) {
+            return all;
+        }
+        Predicate<RowValues> passes = filter.test(table.columns());
+        Indexed.Documents row = view.rows(segment, table);
+        FixedBitSet passing = new FixedBitSet(all.length());
+        for (int document = 0; document < all.length(); document++) {
+            if (document % BestHits.ROWS_PER_CHECK == 0) {
+                budget.check();
+            }
+            row.moveTo(document);
+            if (all.get(document) && passes.test(row)) {
+                passing.set(document);
+            }
+        }
+        return passing;
+    }
+}

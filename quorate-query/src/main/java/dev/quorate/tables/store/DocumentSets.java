@@ -1,0 +1,62 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.types.VShardSet;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
+
+/// Finds the live documents of a table within a mask (rule Q1), and keeps the latest such sets of
+/// one index. Thread-safe.
+final class DocumentSets {
+    private static final int SETS_MAX = 128;
+
+    /// @param segment changes with the segment's deletions
+    private record Key(IndexReader.CacheKey segment, String table, VShardSet vshards) {}
+
+    private final LinkedHashMap<Key, FixedBitSet> recent =
+            new LinkedHashMap<>(SETS_MAX, 1, /* accessOrder= */ true);
+
+    FixedBitSet of(LeafReader segment, String table, VShardSet vshards) throws IOException {
+        Key key = new Key(segment.getReaderCacheHelper().getKey(), table, vshards);
+        synchronized (recent) {
+            FixedBitSet known = recent.get(key);
+            if (known != null) {
+                return known;
+            }
+        }
+        FixedBitSet documents = find(segment, table, vshards);
+        synchronized (recent) {
+            recent.put(key, documents);
+            if (recent.size() > SETS_MAX) {
+                recent.pollFirstEntry();
+            }
+        }
+        return documents;
+    }
+
+    private static FixedBitSet find(LeafReader segment, String table, VShardSet vshards)
+            throws IOException {
+        FixedBitSet documents = new FixedBitSet(segment.maxDoc());
+        TermsEnum parts = Terms.getTerms(segment, RowDocuments.PART).iterator();
+        Bits live = segment.getLiveDocs();
+        for (int vshard = vshards.next(0); vshard >= 0; vshard = vshards.next(vshard + 1)) {
+            PostingsEnum rows =
+                    parts.seekExact(RowDocuments.part(vshard, table))
+                            ? parts.postings(null, PostingsEnum.NONE)
+                            : null;
+            while (rows != null && rows.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                if (live == null || live.get(rows.docID())) {
+                    documents.set(rows.docID());
+                }
+            }
+        }
+        return documents;
+    }
+}

@@ -1,0 +1,216 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.api.StateExport;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateScan;
+import dev.quorate.query.MergedIterator;
+import dev.quorate.tables.Values;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.VShardId;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Spliterators;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/// The rows and bounds of a group at one log index, for snapshots, backups, moves and checks. All
+/// of them copy rows, not files: replicas have equal rows in different segments.
+///
+/// A *piece* is a piece of the services after its length, followed by [TableChange]s.
+record FrozenTables(TableView view, List<TableChange.Floor> floors) {
+    private static final int SNAPSHOT_FORMAT = 1;
+    private static final int PAGE_BYTES = 256 << 10;
+
+    static Bytes piece(Bytes services, List<TableChange> changes) {
+        if (services.isEmpty() && changes.isEmpty()) {
+            return Bytes.EMPTY;
+        }
+        BytesWriter out = new BytesWriter().bytes(services);
+        changes.forEach(change -> change.writeTo(out));
+        return out.finish();
+    }
+
+    static Bytes written(StateMachine.Checkpoint checkpoint) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        checkpoint.writeTo(all::write);
+        return Bytes.wrap(all.toByteArray());
+    }
+
+    RowWalk rowsOf(VShardId vshard) {
+        return new RowWalk(view.reader(), vshard.value(), vshard.value() + 1);
+    }
+
+    List<TableChange> floorsOf(VShardId vshard) {
+        return List.copyOf(floors.stream().filter(floor -> floor.vshard().equals(vshard)).toList());
+    }
+
+    /// A snapshot is its format, and then parts after their lengths: the services, the bounds, and
+    /// pages of rows. An empty part after these ends it.
+    StateMachine.Checkpoint checkpoint(StateMachine.Checkpoint services) {
+        return new StateMachine.Checkpoint() {
+            @Override
+            public void writeTo(StateMachine.SnapshotWriter out) {
+                out.write(new byte[] {SNAPSHOT_FORMAT}, 0, 1);
+                writePart(written(services), out);
+                writePart(TableChange.encode(floors), out);
+                RowWalk walk = new RowWalk(view.reader(), 0, VShardId.COUNT);
+                List<RowWalk.Stored> page = new ArrayList<>();
+                // pages end at the same rows whatever was deleted between them
+                for (long bytes = 0; !walk.hasEnded(); ) {
+                    for (RowWalk.Stored row : walk.next(PAGE_BYTES)) {
+                        page.add(row);
+                        bytes += row.row().length();
+                        if (bytes >= PAGE_BYTES) {
+                            writePage(page, out);
+                            bytes = 0;
+                        }
+                    }
+                }
+                writePage(page, out);
+                writePart(Bytes.EMPTY, out);
+            }
+
+            @Override
+            public void close() {
+                services.close();
+                view.close();
+            }
+        };
+    }
+
+    private static void writePage(List<RowWalk.Stored> page, StateMachine.SnapshotWriter out) {
+        if (!page.isEmpty()) {
+            writePart(TableChange.encode(RowWalk.puts(page)), out);
+        }
+        page.clear();
+    }
+
+    private static void writePart(Bytes part, StateMachine.SnapshotWriter out) {
+        byte[] bytes = new BytesWriter().bytes(part).finish().toByteArray();
+        out.write(bytes, 0, bytes.length);
+    }
+
+    static void readFormat(StateMachine.SnapshotReader in) {
+        int format = read(in, 1).at(0);
+        if (format != SNAPSHOT_FORMAT) {
+            throw new MalformedBytes("a snapshot of tables in format " + format);
+        }
+    }
+
+    static Bytes readPart(StateMachine.SnapshotReader in) {
+        return read(in, read(in, Integer.BYTES).asBuffer().getInt());
+    }
+
+    private static Bytes read(StateMachine.SnapshotReader in, int length) {
+        BytesWriter all = new BytesWriter();
+        byte[] piece = new byte[Math.clamp(length, 1, PAGE_BYTES)];
+        while (all.length() < length) {
+            int count = in.read(piece, 0, Math.min(piece.length, length - all.length()));
+            if (count < 0) {
+                throw new MalformedBytes("the snapshot of tables ends early");
+            }
+            all.raw(piece, count);
+        }
+        return all.finish();
+    }
+
+    StateExport export(StateExport services) {
+        return new StateExport() {
+            @Override
+            public long keys() {
+                return view.reader().numDocs() + services.keys() + floors.size();
+            }
+
+            @Override
+            public Iterator<Bytes> pieces(VShardId vshard, int bytesMax) {
+                RowWalk walk = rowsOf(vshard);
+                Iterator<Bytes> rows =
+                        new Iterator<>() {
+                            @Override
+                            public boolean hasNext() {
+                                return !walk.hasEnded();
+                            }
+
+                            @Override
+                            public Bytes next() {
+                                return piece(Bytes.EMPTY, RowWalk.puts(walk.next(bytesMax)));
+                            }
+                        };
+                List<Bytes> bounds =
+                        floorsOf(vshard).isEmpty()
+                                ? List.of()
+                                : List.of(piece(Bytes.EMPTY, floorsOf(vshard)));
+                return new MergedIterator<Bytes>(
+                        List.of(
+                                bounds.iterator(),
+                                rows,
+                                wrapped(services.pieces(vshard, bytesMax))),
+                        null);
+            }
+
+            @Override
+            public Iterator<Bytes> undivided() {
+                return wrapped(services.undivided());
+            }
+
+            @Override
+            public void close() {
+                services.close();
+                view.close();
+            }
+        };
+    }
+
+    private static Iterator<Bytes> wrapped(Iterator<Bytes> pieces) {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pieces, 0), false)
+                .map(one -> piece(one, List.of()))
+                .iterator();
+    }
+
+    /// The bounds, then the rows, then the services.
+    StateScan scan(StateScan services) {
+        return new StateScan() {
+            private @Nullable RowWalk walk;
+
+            @Override
+            public Page next(int bytesMax) {
+                List<StateScan.Row> rows = new ArrayList<>();
+                if (walk == null) {
+                    walk = new RowWalk(view.reader(), 0, VShardId.COUNT);
+                    floors.forEach(floor ->
+                            rows.add(
+                                    new StateScan.Row(
+                                            floor.vshard(),
+                                            Bytes.utf8("retention of " + floor.table()),
+                                            TableChange.encode(List.of(floor)))));
+                } else if (walk.hasEnded()) {
+                    return services.next(bytesMax);
+                }
+                for (RowWalk.Stored row : walk.next(bytesMax)) {
+                    rows.add(
+                            new StateScan.Row(
+                                    row.vshard(),
+                                    Bytes.utf8(
+                                            row.table().name()
+                                                    + " "
+                                                    + Values.readAt(row.row().asBuffer(), 0)),
+                                    TableChange.encode(RowWalk.puts(List.of(row)))));
+                }
+                return new Page(
+                        rows,
+                        1 + rows.stream().mapToLong(row -> row.value().length()).sum(),
+                        /* isLast= */ false);
+            }
+
+            @Override
+            public void close() {
+                services.close();
+                view.close();
+            }
+        };
+    }
+}

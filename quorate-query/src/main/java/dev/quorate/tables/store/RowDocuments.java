@@ -1,0 +1,160 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.tables.Column;
+import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.Table;
+import dev.quorate.tables.Tuple;
+import dev.quorate.tables.ValueType;
+import dev.quorate.tables.Values;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.VShardId;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Objects;
+import org.apache.lucene.document.BinaryDocValuesField;
+import org.apache.lucene.document.Document;
+import org.apache.lucene.document.Field;
+import org.apache.lucene.document.NumericDocValuesField;
+import org.apache.lucene.document.SortedDocValuesField;
+import org.apache.lucene.document.StringField;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.search.BooleanClause;
+import org.apache.lucene.search.BooleanQuery;
+import org.apache.lucene.search.PrefixQuery;
+import org.apache.lucene.search.TermQuery;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BytesRefBuilder;
+
+/// How a row is a Lucene document; `docs/formats/query.md` lists the fields.
+final class RowDocuments {
+    /// The vShard in two bytes, the table, a zero byte, and the key.
+    static final String ID = "id";
+
+    /// The same without the key.
+    static final String PART = "part";
+
+    static final String TABLE = "table";
+    static final String ROW = "row";
+
+    private RowDocuments() {}
+
+    static BytesRef prefix(int vshard) {
+        return new BytesRef(new byte[] {(byte) (vshard >> Byte.SIZE), (byte) vshard});
+    }
+
+    static int vshardOf(BytesRef term) {
+        return (term.bytes[term.offset] & 0xff) << Byte.SIZE | (term.bytes[term.offset + 1] & 0xff);
+    }
+
+    static BytesRef part(int vshard, String table) {
+        return term(vshard, table + '\0');
+    }
+
+    static Term id(String table, String key) {
+        return new Term(ID, term(Table.vshardOf(key).value(), table + '\0' + key));
+    }
+
+    private static BytesRef term(int vshard, String text) {
+        BytesRefBuilder term = new BytesRefBuilder();
+        term.append(prefix(vshard));
+        term.append(new BytesRef(text));
+        return term.toBytesRef();
+    }
+
+    /// Whether a column has doc values of its own; others are read from the whole row.
+    static boolean isNumber(Column column) {
+        return column.type().isNumeric() || column.type() == ValueType.BOOLEAN;
+    }
+
+    static boolean isSorted(Column column) {
+        return column.type() == ValueType.STRING
+                && column.search() == Column.Search.NONE
+                && !column.name().equals(Column.KEY);
+    }
+
+    static void apply(TableChange change, IndexWriter writer) throws IOException {
+        switch (change) {
+            case TableChange.Put put -> put(put, writer);
+            case TableChange.Delete(String table, List<String> keys) ->
+                    writer.deleteDocuments(
+                            keys.stream().map(key -> id(table, key)).toArray(Term[]::new));
+            case TableChange.Floor _ -> {}
+            case TableChange.Purge(TableChange.Floor below) -> {
+                if (below.least() > Long.MIN_VALUE) {
+                    String field =
+                            LuceneFields.name(
+                                    new Table(below.table(), List.of(), ""),
+                                    Column.integer(below.column()));
+                    writer.deleteDocuments(
+                            new BooleanQuery.Builder()
+                                    .add(
+                                            new TermQuery(
+                                                    new Term(
+                                                            PART,
+                                                            part(
+                                                                    below.vshard().value(),
+                                                                    below.table()))),
+                                            BooleanClause.Occur.FILTER)
+                                    .add(
+                                            NumericDocValuesField.newSlowRangeQuery(
+                                                    field, Long.MIN_VALUE, below.least() - 1),
+                                            BooleanClause.Occur.FILTER)
+                                    .build());
+                }
+            }
+        }
+    }
+
+    static void remove(VShardId vshard, IndexWriter writer) throws IOException {
+        writer.deleteDocuments(new PrefixQuery(new Term(PART, prefix(vshard.value()))));
+    }
+
+    private static void put(TableChange.Put put, IndexWriter writer) throws IOException {
+        Table table = put.table();
+        Field declaration =
+                new SortedDocValuesField(
+                        TABLE,
+                        new BytesRef(table.writeTo(new BytesWriter()).finish().toByteArray()));
+        List<String> fields =
+                table.columns().stream().map(column -> LuceneFields.name(table, column)).toList();
+        for (Bytes encoded : put.rows()) {
+            Tuple row = Values.decode(encoded);
+            Term id = id(table.name(), (String) Objects.requireNonNull(row.get(0)));
+            Document document = new Document();
+            document.add(new StringField(ID, id.bytes(), Field.Store.NO));
+            document.add(
+                    new StringField(
+                            PART, part(vshardOf(id.bytes()), table.name()), Field.Store.NO));
+            document.add(declaration);
+            document.add(new BinaryDocValuesField(ROW, new BytesRef(encoded.toByteArray())));
+            for (int i = 1; i < row.width(); i++) {
+                Object value = row.get(i);
+                if (value != null) {
+                    add(document, fields.get(i), table.columns().get(i), value);
+                }
+            }
+            writer.updateDocument(id, document);
+        }
+    }
+
+    private static void add(Document document, String field, Column column, Object value) {
+        if (isNumber(column)) {
+            document.add(
+                    new NumericDocValuesField(
+                            field,
+                            switch (value) {
+                                case Double number -> Double.doubleToLongBits(number);
+                                case BigDecimal number -> number.unscaledValue().longValueExact();
+                                case Boolean truth -> truth ? 1 : 0;
+                                default -> (Long) value;
+                            }));
+        } else if (isSorted(column)) {
+            document.add(new SortedDocValuesField(field, new BytesRef((String) value)));
+        } else {
+            LuceneFields.addSearchable(document, field, column, value);
+        }
+    }
+}

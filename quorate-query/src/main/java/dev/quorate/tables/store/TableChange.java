@@ -1,0 +1,70 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.query.Formats;
+import dev.quorate.tables.Table;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A change of rows, in a command, a piece of a move or a snapshot; `docs/formats/query.md` has the
+/// format.
+sealed interface TableChange {
+    /// Adds or replaces rows.
+    ///
+    /// @param rows encoded values, one for each column
+    record Put(Table table, List<Bytes> rows) implements TableChange {}
+
+    /// Removes rows.
+    record Delete(String table, List<String> keys) implements TableChange {}
+
+    /// Refuses later rows whose integer column is below a value. The bound never falls.
+    record Floor(VShardId vshard, String table, String column, long least) implements TableChange {}
+
+    /// Removes the rows that are below such a bound.
+    record Purge(Floor below) implements TableChange {}
+
+    static Bytes encode(List<? extends TableChange> changes) {
+        BytesWriter out = new BytesWriter();
+        changes.forEach(change -> change.writeTo(out));
+        return out.finish();
+    }
+
+    default BytesWriter writeTo(BytesWriter out) {
+        return switch (this) {
+            case Put(Table table, List<Bytes> rows) -> table.writeTo(out.u8(0)).list(rows);
+            case Delete(String table, List<String> keys) ->
+                    Formats.writeAll(out.u8(1).text(table), keys, out::text);
+            case Floor floor -> write(out.u8(2), floor);
+            case Purge(Floor floor) -> write(out.u8(3), floor);
+        };
+    }
+
+    private static BytesWriter write(BytesWriter out, Floor floor) {
+        return out.i32(floor.vshard().value())
+                .text(floor.table())
+                .text(floor.column())
+                .i64(floor.least());
+    }
+
+    /// Reads all remaining changes.
+    static List<TableChange> readAll(BytesReader in) {
+        List<TableChange> changes = new ArrayList<>();
+        while (in.hasMore()) {
+            changes.add(
+                    switch (in.below(4)) {
+                        case 0 -> new Put(Table.read(in), in.list());
+                        case 1 -> new Delete(in.text(), Formats.readAll(in, BytesReader::text));
+                        case 2 -> readFloor(in);
+                        default -> new Purge(readFloor(in));
+                    });
+        }
+        return changes;
+    }
+
+    private static Floor readFloor(BytesReader in) {
+        return new Floor(new VShardId(in.i32()), in.text(), in.text(), in.i64());
+    }
+}

@@ -1,0 +1,396 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.api.MaskedReader;
+import dev.quorate.api.StateExport;
+import dev.quorate.api.StateScan;
+import dev.quorate.api.TransactionStep;
+import dev.quorate.api.TransactionalStateMachine;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.api.Viewable;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.apache.lucene.index.IndexWriter;
+
+/// The state machine of one group: its rows, and the machine of its services, which also holds the
+/// kept results and the locks. No result depends on the index, so `apply` only validates and
+/// queues.
+final class TablesMachine implements TransactionalStateMachine, Viewable<TableView>, MaskedReader {
+    // the first bytes of commands that are created when an entry is applied, and are not in logs
+    private static final int LOAD = 0x55;
+    private static final int REMOVE = 0x56;
+    private static final int STEP = 0x57;
+
+    private static final Bytes DONE = new ServiceAnswer.Value(Bytes.EMPTY).encode();
+
+    private final GroupIndex index;
+    private final TransactionalStateMachine services;
+    private final GroupFiles files;
+    private final Floors floors = new Floors();
+    private final List<TablesCopy> copies = new ArrayList<>();
+
+    // the changes of the present call of apply
+    private final List<GroupIndex.Work> batch = new ArrayList<>();
+
+    private BiConsumer<String, Throwable> warnings = (_, _) -> {};
+    private long appliedIndex;
+    private long committingIndex;
+    private boolean isClosed;
+
+    TablesMachine(GroupIndex index, TransactionalStateMachine services, GroupFiles files) {
+        this.index = index;
+        this.services = services;
+        this.files = files;
+        appliedIndex = index.durableIndex();
+        committingIndex = appliedIndex;
+        if (!index.openedState().isEmpty()) {
+            BytesReader state = new BytesReader(index.openedState());
+            load(state.bytes(), state.bytes());
+        }
+    }
+
+    private void load(Bytes ofServices, Bytes bounds) {
+        services.restore(appliedIndex, new ByteArrayInputStream(ofServices.toByteArray())::read);
+        floors.clear();
+        floors.apply(TableChange.readAll(new BytesReader(bounds)));
+    }
+
+    @Override
+    public long durableApplied() {
+        return index.durableIndex();
+    }
+
+    @Override
+    public List<Bytes> apply(List<Command> commands) {
+        requireWorking();
+        List<Bytes> results = commands.stream().map(this::execute).toList();
+        if (!batch.isEmpty()) {
+            List<GroupIndex.Work> all = List.copyOf(batch);
+            batch.clear();
+            index.change(
+                    (int)
+                            Math.min(
+                                    Integer.MAX_VALUE,
+                                    commands.stream()
+                                            .mapToLong(command -> command.command().length())
+                                            .sum()),
+                    writer -> {
+                        for (GroupIndex.Work work : all) {
+                            work.run(writer);
+                        }
+                    });
+        }
+        return results;
+    }
+
+    private void requireWorking() {
+        Throwable failure = index.failure();
+        if (failure != null) {
+            throw files.failed(failure);
+        }
+    }
+
+    private Bytes execute(Command entry) {
+        appliedIndex = entry.index();
+        Bytes command = entry.command();
+        if (TableCommand.isOne(command)) {
+            Bytes result = write(command);
+            Bytes name = entry.rememberAs();
+            if (name != null || !entry.forget().isEmpty()) {
+                Bytes keeping =
+                        services.loading(
+                                Bytes.EMPTY,
+                                name == null ? List.of() : List.of(new Remembered(name, result)));
+                var _ =
+                        services.apply(
+                                List.of(
+                                        new Command(
+                                                entry.index(),
+                                                entry.stampMicros(),
+                                                keeping,
+                                                null,
+                                                entry.forget())));
+            }
+            return result;
+        }
+        BytesReader in = new BytesReader(command);
+        Bytes forServices =
+                switch (command.isEmpty() ? 0 : in.u8()) {
+                    case LOAD -> {
+                        Bytes loading = in.bytes();
+                        change(TableChange.readAll(in));
+                        yield loading;
+                    }
+                    case REMOVE -> remove(new VShardId(in.i32()));
+                    case STEP -> step(TransactionStep.read(in));
+                    default -> command;
+                };
+        return services.apply(
+                        List.of(
+                                new Command(
+                                        entry.index(),
+                                        entry.stampMicros(),
+                                        forServices,
+                                        entry.rememberAs(),
+                                        entry.forget())))
+                .getFirst();
+    }
+
+    private Bytes write(Bytes encoded) {
+        TableCommand command;
+        try {
+            command = TableCommand.decode(encoded, floors);
+        } catch (IllegalArgumentException invalid) {
+            return new ServiceAnswer.Refused(String.valueOf(invalid.getMessage())).encode();
+        }
+        change(command.changes());
+        copies.stream()
+                .filter(copy -> copy.vshard.equals(command.vshard()))
+                .forEach(copy -> copy.changed(command.changes(), encoded.length()));
+        return DONE;
+    }
+
+    private void change(List<TableChange> changes) {
+        floors.apply(changes);
+        changes.forEach(change -> batch.add(writer -> RowDocuments.apply(change, writer)));
+    }
+
+    private Bytes remove(VShardId vshard) {
+        floors.remove(vshard);
+        batch.add(writer -> RowDocuments.remove(vshard, writer));
+        return services.removing(vshard);
+    }
+
+    private Bytes step(TransactionStep step) {
+        step.writes().stream().filter(TableCommand::isOne).forEach(this::write);
+        return services.transacting(
+                new TransactionStep(
+                        step.writes().stream().filter(write -> !TableCommand.isOne(write)).toList(),
+                        step.timeMicros(),
+                        step.keep(),
+                        step.locked(),
+                        step.unlocked()));
+    }
+
+    @Override
+    public TableView view() {
+        return index.view();
+    }
+
+    private FrozenTables freeze() {
+        return new FrozenTables(index.view(), floors.all());
+    }
+
+    // ---- durability ----
+
+    @Override
+    public boolean startFlush() {
+        requireWorking();
+        if (index.durableIndex() >= committingIndex || index.isIdle()) {
+            commit();
+        }
+        return index.durableIndex() == appliedIndex;
+    }
+
+    @Override
+    public void flush() {
+        commit();
+        index.await();
+        requireWorking();
+    }
+
+    private void commit() {
+        if (appliedIndex == index.durableIndex()) {
+            return;
+        }
+        committingIndex = appliedIndex;
+        Checkpoint ofServices = services.checkpoint();
+        Bytes bounds = TableChange.encode(floors.all());
+        index.commit(
+                appliedIndex,
+                () -> {
+                    try (ofServices) {
+                        ofServices.verify();
+                        return state(FrozenTables.written(ofServices), bounds);
+                    } catch (UnloadableState failure) {
+                        warnings.accept("Tables are not committed, and their log is kept", failure);
+                        return null;
+                    }
+                });
+    }
+
+    private static Bytes state(Bytes ofServices, Bytes bounds) {
+        return new BytesWriter().bytes(ofServices).bytes(bounds).finish();
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        return freeze().checkpoint(services.checkpoint());
+    }
+
+    /// One commit replaces the old rows, so a crash leaves either state (rule R4).
+    @Override
+    public void restore(long restoredIndex, SnapshotReader in) {
+        FrozenTables.readFormat(in);
+        Bytes ofServices = FrozenTables.readPart(in);
+        Bytes bounds = FrozenTables.readPart(in);
+        index.change(0, IndexWriter::deleteAll);
+        for (Bytes page = FrozenTables.readPart(in);
+                !page.isEmpty();
+                page = FrozenTables.readPart(in)) {
+            List<TableChange> changes = TableChange.readAll(new BytesReader(page));
+            index.change(
+                    page.length(),
+                    writer -> {
+                        for (TableChange change : changes) {
+                            RowDocuments.apply(change, writer);
+                        }
+                    });
+        }
+        // the reader checks the snapshot's hash at its end
+        if (in.read(new byte[1], 0, 1) >= 0) {
+            throw new MalformedBytes("the snapshot of tables has bytes after its end");
+        }
+        appliedIndex = restoredIndex;
+        committingIndex = restoredIndex;
+        load(ofServices, bounds);
+        index.commit(restoredIndex, () -> state(ofServices, bounds));
+        index.await();
+        requireWorking();
+    }
+
+    @Override
+    public void destroy() {
+        close();
+        files.delete();
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            services.close();
+            try {
+                index.close();
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+    }
+
+    // ---- moves, backups and checks ----
+
+    @Override
+    public Copy copy(VShardId vshard) {
+        copies.add(new TablesCopy(vshard, freeze(), services.copy(vshard), copies::remove));
+        return copies.getLast();
+    }
+
+    @Override
+    public Bytes loading(Bytes piece, List<Remembered> results) {
+        BytesReader in = new BytesReader(piece);
+        Bytes loading = services.loading(piece.isEmpty() ? piece : in.bytes(), results);
+        Bytes changes = in.rest();
+        return new BytesWriter()
+                .u8(LOAD)
+                .bytes(loading)
+                .raw(changes.toByteArray(), changes.length())
+                .finish();
+    }
+
+    @Override
+    public Bytes removing(VShardId vshard) {
+        return new BytesWriter().u8(REMOVE).i32(vshard.value()).finish();
+    }
+
+    @Override
+    public Bytes transacting(TransactionStep step) {
+        return step.writeTo(new BytesWriter().u8(STEP)).finish();
+    }
+
+    @Override
+    public StateExport openExport() {
+        StateExport ofServices = Objects.requireNonNull(services.openExport());
+        return freeze().export(ofServices);
+    }
+
+    @Override
+    public List<String> backupFormats() {
+        return services.backupFormats().stream().map(format -> "tables with " + format).toList();
+    }
+
+    @Override
+    public StateScan scan() {
+        StateScan ofServices = Objects.requireNonNull(services.scan());
+        return freeze().scan(ofServices);
+    }
+
+    /// Leaves out the text of a refusal.
+    @Override
+    public long digestOf(Bytes command, Bytes result) {
+        return TableCommand.isOne(command)
+                ? Boolean.hashCode(result.equals(DONE))
+                : services.digestOf(command, result);
+    }
+
+    @Override
+    public SlotSet slotsOf(Bytes command) {
+        return TableCommand.isOne(command)
+                ? TableCommand.slotsOf(command)
+                : services.slotsOf(command);
+    }
+
+    // ---- the services ----
+
+    @Override
+    public Bytes query(Bytes query, QueryContext context) {
+        return services.query(query, context);
+    }
+
+    @Override
+    public Bytes read(Bytes query, SlotSet mask) {
+        return ((MaskedReader) services).read(query, mask);
+    }
+
+    @Override
+    public SlotSet slotsOfQuery(Bytes query) {
+        return services.slotsOfQuery(query);
+    }
+
+    @Override
+    public List<VShardId> vshardsOfQuery(Bytes query) {
+        return services.vshardsOfQuery(query);
+    }
+
+    @Override
+    public boolean isMovable() {
+        return services.isMovable();
+    }
+
+    @Override
+    public long tickAtMicros() {
+        return services.tickAtMicros();
+    }
+
+    @Override
+    public List<Remembered> remembered() {
+        return services.remembered();
+    }
+
+    @Override
+    public void logTo(BiConsumer<String, Throwable> log) {
+        warnings = log;
+        services.logTo(log);
+    }
+}

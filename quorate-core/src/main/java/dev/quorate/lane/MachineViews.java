@@ -127,7 +127,7 @@ final class MachineViews {
         // the lane itself revokes, and does not read meanwhile
     }
 
-    private SharedView share(Viewable<?> viewable) {
+    SharedView share(Viewable<?> viewable) {
         SharedView view = new SharedView(viewable.view(), failure -> closeFailure = failure);
         view.hold(LANE);
         shared.removeIf(SharedView::isClosed);

@@ -272,15 +272,15 @@ final class QueryRunner {
     private boolean answerTransaction(
             Query query, MachineLocks locks, MachineViews views, long wallMicros) {
         SlotQuery asked = SlotQuery.decode(query.query());
-        Bytes forViews = null;
+        List<Bytes> forViews = List.of();
+        // several arrive if a snapshot has lost a lock, and a vShard has moved here since
         if (asked instanceof SlotQuery.UnderGrant(GrantId grant, List<Bytes> queries)
-                && queries.size() == 1
-                && ViewRequest.isOne(queries.getFirst())) {
-            forViews = queries.getFirst();
+                && queries.stream().allMatch(ViewRequest::isOne)) {
+            forViews = queries;
             asked = new SlotQuery.UnderGrant(grant, List.of());
         }
         TransactionAnswer answer = locks.answer(asked, query.appliedIndex(), query::isFirstOwner);
-        if (forViews != null && answer.verdict() == TransactionAnswer.Verdict.DONE) {
+        if (!forViews.isEmpty() && answer.verdict() == TransactionAnswer.Verdict.DONE) {
             QueryContext locked =
                     new QueryContext(
                             answer.index(), answer.stampMicros(), wallMicros, Long.MAX_VALUE);
@@ -290,7 +290,7 @@ final class QueryRunner {
                             answer.index(),
                             answer.stampMicros(),
                             0,
-                            List.of(views.answer(forViews, locked)));
+                            forViews.stream().map(one -> views.answer(one, locked)).toList());
         }
         completions.post(new NodeInput.Answered(query.requestId(), query.group(), answer.encode()));
         return true;

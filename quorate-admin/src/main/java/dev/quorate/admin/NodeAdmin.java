@@ -16,6 +16,7 @@ import dev.quorate.admin.http.GroupsService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
+import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.SecurityService;
 import dev.quorate.admin.http.SlowLogDocument;
 import dev.quorate.admin.http.TransactionsDocument;
@@ -92,7 +93,8 @@ public final class NodeAdmin implements AutoCloseable {
                         new BackupsService(backups),
                         new UsersService(users),
                         new UpgradeService(self, BuildVersion.current(), node.upgrade()),
-                        new ChecksService(node));
+                        new ChecksService(node),
+                        new QueriesService(node));
         AdminServer server =
                 AdminServer.start(address, secure, routes, new AdminAccess(token, users));
         views.url = server.url();

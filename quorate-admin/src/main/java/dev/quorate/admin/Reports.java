@@ -93,6 +93,7 @@ final class Reports {
                 archive,
                 quorate.checks().overview().groups(),
                 quorate.transactionStatus(),
+                quorate.queries().status(),
                 security == null ? null : security.report().certificate().notAfter());
     }
 

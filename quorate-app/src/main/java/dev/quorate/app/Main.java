@@ -15,6 +15,7 @@ import dev.quorate.app.cli.JoinCommand;
 import dev.quorate.app.cli.JournalCommand;
 import dev.quorate.app.cli.LeaveCommand;
 import dev.quorate.app.cli.NodesCommand;
+import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.app.cli.RecoverCommand;
 import dev.quorate.app.cli.RestoreCommand;
@@ -74,6 +75,7 @@ public final class Main implements Runnable {
                     WhyCommand.class,
                     SlowLogCommand.class,
                     TransactionsCommand.class,
+                    QueriesCommand.class,
                     DebugCommand.class,
                     WhatIfCommand.class,
                     InitCommand.class,

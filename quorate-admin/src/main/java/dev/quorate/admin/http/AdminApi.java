@@ -81,6 +81,21 @@ public final class AdminApi {
                     TransactionsDocument.class,
                     "Locks, waiting requests and unfinished transactions of the whole cluster");
 
+    public static final AdminRoute<NoFields, QueriesService.QueriesDocument> QUERIES =
+            get(
+                    "/v1/queries",
+                    VIEWER,
+                    QueriesService.QueriesDocument.class,
+                    "Running queries over many vShards, on all nodes");
+    public static final AdminRoute<AdminRequests.QuerySelection, QueriesService.QueriesDocument>
+            QUERY_CANCEL =
+                    post(
+                            "/v1/queries/cancel",
+                            OPERATOR,
+                            AdminRequests.QuerySelection.class,
+                            QueriesService.QueriesDocument.class,
+                            "Cancels a query");
+
     public static final AdminRoute<NoFields, SlowLogDocument> SLOW_LOG =
             get(
                     "/v1/slowlog",

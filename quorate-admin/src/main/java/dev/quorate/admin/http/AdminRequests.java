@@ -46,6 +46,10 @@ public final class AdminRequests {
             @Doc("for the log") @Nullable String reason,
             @Doc("even if a group loses its majority") @Nullable Boolean force) {}
 
+    /// Body of [AdminApi#QUERY_CANCEL].
+    public record QuerySelection(
+            @Doc(value = "id of the query", required = true) @Nullable String id) {}
+
     /// Body of [AdminApi#GROUP_MERGE].
     public record MergeTarget(
             @Doc(value = "group that gets the vShards", required = true) @Nullable Long into) {}

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param users usually a [UsersService]
 /// @param upgrade usually an [UpgradeService]
 /// @param checks usually a [ChecksService]
+/// @param queries usually a [QueriesService]
 public record AdminRoutes(
         Views views,
         OperatorActions actions,
@@ -35,7 +36,8 @@ public record AdminRoutes(
         HttpService backups,
         HttpService users,
         HttpService upgrade,
-        HttpService checks)
+        HttpService checks,
+        HttpService queries)
         implements HttpService {
     /// Header that a transfer must carry, with any value.
     public static final String ACTION_HEADER = "X-Quorate-Wish";
@@ -87,6 +89,7 @@ public record AdminRoutes(
                 users,
                 upgrade,
                 checks,
+                queries,
                 new ConsoleFiles());
         AdminApi.STATUS.serve(rules, views::report);
         AdminApi.CLUSTER_INFO.serve(rules, views::clusterInfo);

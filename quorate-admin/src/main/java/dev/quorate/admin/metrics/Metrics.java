@@ -243,7 +243,15 @@ public final class Metrics {
 
     /// The metrics of every node.
     public static final List<Metric> OF_NODE =
-            Stream.of(NODE, GROUPS, CheckMetrics.ALL, REQUESTS, TransactionMetrics.ALL, DISK, LINKS)
+            Stream.of(
+                            NODE,
+                            GROUPS,
+                            CheckMetrics.ALL,
+                            REQUESTS,
+                            TransactionMetrics.ALL,
+                            QueryMetrics.ALL,
+                            DISK,
+                            LINKS)
                     .flatMap(List::stream)
                     .toList();
 

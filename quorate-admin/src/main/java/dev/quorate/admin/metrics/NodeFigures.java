@@ -3,6 +3,7 @@ package dev.quorate.admin.metrics;
 import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
+import dev.quorate.node.QueryStatus;
 import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.LinkStats;
@@ -25,6 +26,7 @@ public record NodeFigures(
         ArchiveProgress archive,
         List<ReplicaChecks.GroupReport> checks,
         TransactionStatus transactions,
+        QueryStatus queries,
         @Nullable Instant certificateEnd) {
     public NodeFigures {
         links = List.copyOf(links);

@@ -183,6 +183,7 @@ class AdminServerTest {
                         _ -> {},
                         new UsersService(users),
                         _ -> {},
+                        _ -> {},
                         _ -> {});
         return AdminServer.start(bind, secure, routes, access);
     }

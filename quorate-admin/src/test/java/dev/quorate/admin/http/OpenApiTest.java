@@ -64,7 +64,8 @@ class OpenApiTest {
                         new BackupsService(null),
                         new UsersService(new AdminUsers(null)),
                         new UpgradeService(1, "", null),
-                        new ChecksService(null))
+                        new ChecksService(null),
+                        new QueriesService(null))
                 .routing(recorder(served));
         List<String> expected =
                 new ArrayList<>(

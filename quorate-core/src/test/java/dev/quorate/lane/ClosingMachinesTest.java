@@ -1,0 +1,50 @@
+package dev.quorate.lane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.Viewable;
+import dev.quorate.core.NodeEffect;
+import dev.quorate.gather.SharedView;
+import dev.quorate.query.QueryFailure;
+import dev.quorate.types.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClosingMachinesTest {
+    @Test
+    void aMachineClosesAfterItsReadersAndItsEffectsFollowInOrder() {
+        List<Object> events = new ArrayList<>();
+        GroupId group = new GroupId(1);
+        AutoCloseable content = () -> events.add("view closed");
+        StateMachine machine =
+                (StateMachine)
+                        java.lang.reflect.Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {StateMachine.class, Viewable.class},
+                                (_, _, _) -> content);
+        MachineViews views = new MachineViews(machine);
+        SharedView view = views.share((Viewable<?>) machine);
+        view.hold(() -> events.add("reader cancelled"));
+        view.enter();
+        ClosingMachines closing = new ClosingMachines();
+
+        closing.close(group, views, () -> events.add("machine closed"));
+        assertThat(closing.defers(new NodeEffect.Drop(group))).isTrue();
+        assertThat(closing.defers(new NodeEffect.Drop(new GroupId(2)))).isFalse();
+        closing.advance((effect, _) -> events.add(effect));
+        assertThat(events).containsExactly("reader cancelled");
+        assertThatThrownBy(view::enter).isInstanceOf(QueryFailure.class);
+
+        view.exit();
+        closing.advance((effect, _) -> events.add(effect));
+        assertThat(events)
+                .containsExactly(
+                        "reader cancelled",
+                        "view closed",
+                        "machine closed",
+                        new NodeEffect.Drop(group));
+    }
+}

@@ -15,6 +15,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <aeron.version>1.49.3</aeron.version>
     <grpc.version>1.70.0</grpc.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
     <ignite.version>3.1.0</ignite.version>
     <jetcd.version>0.8.5</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
@@ -29,6 +30,32 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-query</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.hazelcast</groupId>
+      <artifactId>hazelcast</artifactId>
+      <version>${hazelcast.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.trino.tpch</groupId>
+      <artifactId>tpch</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jgrapht</groupId>
+      <artifactId>jgrapht-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.alipay.sofa</groupId>

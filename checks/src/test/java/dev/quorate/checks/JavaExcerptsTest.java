@@ -26,7 +26,12 @@ class JavaExcerptsTest {
                 sources.add(Files.readString(file));
             }
         }
-        for (String page : List.of("README.md", "docs/embedding.md", "docs/transactions.md")) {
+        for (String page :
+                List.of(
+                        "README.md",
+                        "docs/embedding.md",
+                        "docs/transactions.md",
+                        "docs/queries.md")) {
             String text = Files.readString(ProjectFiles.ROOT.resolve(page));
             assertThat(BLOCK.matcher(text).results().map(block -> block.group(1)))
                     .as("Java blocks of %s must be excerpts of examples/src", page)

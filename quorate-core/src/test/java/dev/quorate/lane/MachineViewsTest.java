@@ -64,7 +64,7 @@ class MachineViewsTest {
         LongStream.rangeClosed(0, MachineViews.VIEWS_MAX)
                 .forEach(snapshot -> ask(new ViewRequest.Open(snapshot), 0));
         assertThat(closed).containsExactly(1);
-        views.close();
+        assertThat(views.revoke()).isTrue();
         assertThat(closed).hasSize(opened).doesNotHaveDuplicates();
     }
 

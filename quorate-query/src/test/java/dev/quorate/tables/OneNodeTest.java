@@ -14,6 +14,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.Formats;
 import dev.quorate.query.Operation;
+import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.tables.relation.JoinKind;
 import dev.quorate.tables.relation.Relation;
@@ -224,6 +225,20 @@ class OneNodeTest {
                 });
         assertThatThrownBy(() -> Relation.of(log).count(ended))
                 .hasMessageContaining("the body has returned");
+    }
+
+    @Test
+    void aJobThatLosesAPartBeginsAgainTwiceAtMost() {
+        int[] runs = {0};
+        assertThatThrownBy(() ->
+                        node.queries()
+                                .job(_ -> {
+                                    runs[0]++;
+                                    throw QueryFailure.lost("n2 has lost its part");
+                                }))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("n2 has lost its part");
+        assertThat(runs[0]).isEqualTo(3);
     }
 
     @Test

@@ -26,7 +26,14 @@ final class DemoCluster {
     private static final String HOST = "127.0.0.1";
 
     /// Small files, no elections because of a busy CPU, and no long handover at the end.
-    private static final Map<String, String> SETTINGS = Map.of("journal.segment", "8MiB", "raft.election-timeout", "1500ms", "limits.drain", "100ms");
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "journal.segment",
+                    "8MiB",
+                    "raft.election-timeout",
+                    "1500ms",
+                    "limits.drain",
+                    "100ms");
 
     private final List<Process> children = new ArrayList<>();
     private @Nullable Path directory;
@@ -47,11 +54,18 @@ final class DemoCluster {
         System.setErr(new PrintStream(logs.resolve("node-1.log").toFile(), StandardCharsets.UTF_8));
         List<Founders.Founder> founders = new ArrayList<>();
         for (int port : freePorts()) {
-            founders.add(new Founders.Founder(root.resolve("node-" + (founders.size() + 1)), HOST + ":" + port, "", "", SETTINGS));
+            founders.add(
+                    new Founders.Founder(
+                            root.resolve("node-" + (founders.size() + 1)),
+                            HOST + ":" + port,
+                            "",
+                            "",
+                            SETTINGS));
         }
         Founders.prepare(new Founders.Plan(founders, GROUPS, NODES, root.resolve("ca")));
         for (int node = 2; node <= NODES; node++) {
-            children.add(spawn(root.resolve("node-" + node), logs.resolve("node-" + node + ".log")));
+            children.add(
+                    spawn(root.resolve("node-" + node), logs.resolve("node-" + node + ".log")));
         }
         Quorate started = DemoNode.start(root.resolve("node-1"));
         first = started;

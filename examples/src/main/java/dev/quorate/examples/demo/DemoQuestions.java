@@ -57,7 +57,8 @@ final class DemoQuestions {
     /// @param call the Java code of the query, for the output
     /// @param vshardCount how many vShards its receipt must have
     /// @param answer runs the query, checks its result and returns the lines to print
-    record Question(String title, String call, int vshardCount, Function<Queries, List<String>> answer) {
+    record Question(
+            String title, String call, int vshardCount, Function<Queries, List<String>> answer) {
         Question(String title, String call, Function<Queries, List<String>> answer) {
             this(title, call, VShardId.COUNT, answer);
         }
@@ -73,7 +74,11 @@ final class DemoQuestions {
         local = new LocalAnswers(data);
         data.airports().forEach(airport -> names.put(airport.code(), airport.name()));
         Map<String, Double> departures = local.departuresByAirport();
-        busiest = Collections.max(data.airports(), Comparator.comparingDouble(one -> departures.getOrDefault(one.code(), 0.0)));
+        busiest =
+                Collections.max(
+                        data.airports(),
+                        Comparator.comparingDouble(
+                                one -> departures.getOrDefault(one.code(), 0.0)));
     }
 
     List<Question> all() {
@@ -85,7 +90,11 @@ final class DemoQuestions {
         Map<String, Double> expected = local.scores(words);
         return new Question(
                 "Text: airports by name, with BM25 scores",
-                String.format(Locale.ROOT, "Text.of(AIRPORTS, \"name\").search(all, \"%s\", %d)", words, TOP),
+                String.format(
+                        Locale.ROOT,
+                        "Text.of(AIRPORTS, \"name\").search(all, \"%s\", %d)",
+                        words,
+                        TOP),
                 all -> {
                     var found = entries(Text.of(AIRPORTS, "name").search(all, words, TOP));
                     AnswerCheck.ranking(found, expected, reverseOrder(), TOP, 1e-4);
@@ -97,16 +106,37 @@ final class DemoQuestions {
         Map<String, Double> expected = local.departuresByState();
         return new Question(
                 "Join: departures per state",
-                String.format(Locale.ROOT, """
-                Relation.of(FLIGHTS).join(INNER, Relation.of(AIRPORTS), "origin", "code")
-                    .groupBy(List.of("state"), count())
-                    .orderBy(descending("count")).limit(%d).list(all)\
-                """, TOP),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        Relation.of(FLIGHTS).join(INNER, Relation.of(AIRPORTS), "origin", "code")
+                            .groupBy(List.of("state"), count())
+                            .orderBy(descending("count")).limit(%d).list(all)\
+                        """,
+                        TOP),
                 all -> {
-                    List<Row> rows = Relation.of(FLIGHTS).join(INNER, Relation.of(AIRPORTS), "origin", "code").groupBy(List.of("state"), count()).orderBy(descending("count")).limit(TOP).list(all);
-                    var found = rows.stream().map(row -> Map.entry(row.getString("state"), row.getDouble("count"))).toList();
+                    List<Row> rows =
+                            Relation.of(FLIGHTS)
+                                    .join(INNER, Relation.of(AIRPORTS), "origin", "code")
+                                    .groupBy(List.of("state"), count())
+                                    .orderBy(descending("count"))
+                                    .limit(TOP)
+                                    .list(all);
+                    var found =
+                            rows.stream()
+                                    .map(row ->
+                                            Map.entry(
+                                                    row.getString("state"), row.getDouble("count")))
+                                    .toList();
                     AnswerCheck.ranking(found, expected, reverseOrder(), TOP, 0);
-                    return found.stream().map(one -> String.format(Locale.ROOT, "%s  %,.0f", one.getKey().isEmpty() ? "(no state)" : one.getKey(), one.getValue())).toList();
+                    return found.stream()
+                            .map(one ->
+                                    String.format(
+                                            Locale.ROOT,
+                                            "%s  %,.0f",
+                                            one.getKey().isEmpty() ? "(no state)" : one.getKey(),
+                                            one.getValue()))
+                            .toList();
                 });
     }
 
@@ -116,7 +146,13 @@ final class DemoQuestions {
                 "Graph: hubs by PageRank",
                 "Graph.of(ROUTES, \"origin\", \"destination\").pageRank(all).top(" + TOP + ")",
                 all -> {
-                    var found = Graph.of(ROUTES, "origin", "destination").pageRank(all).top(TOP).stream().map(one -> Map.entry(one.getKey().toString(), one.getValue())).toList();
+                    var found =
+                            Graph.of(ROUTES, "origin", "destination")
+                                    .pageRank(all)
+                                    .top(TOP)
+                                    .stream()
+                                    .map(one -> Map.entry(one.getKey().toString(), one.getValue()))
+                                    .toList();
                     AnswerCheck.ranking(found, expected, reverseOrder(), TOP, 1e-8);
                     return airportLines(found, 8);
                 });
@@ -124,18 +160,29 @@ final class DemoQuestions {
 
     private Question vector() {
         Map<String, float[]> schedules = data.schedules();
-        String code = schedules.containsKey(busiest.code()) ? busiest.code() : data.flights().getFirst().origin();
+        String code =
+                schedules.containsKey(busiest.code())
+                        ? busiest.code()
+                        : data.flights().getFirst().origin();
         float[] hours = Objects.requireNonNull(schedules.get(code));
         Map<String, Double> expected = local.scheduleDistances(hours);
         expected.remove(code);
         return new Question(
                 "Vector: daily schedules like that of " + code + ", by cosine distance",
-                String.format(Locale.ROOT, """
-                Vectors.of(SCHEDULES, "hours").where(column("code").ne("%s"))
-                    .exact(all, departuresPerHour, %d)\
-                """, code, TOP),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        Vectors.of(SCHEDULES, "hours").where(column("code").ne("%s"))
+                            .exact(all, departuresPerHour, %d)\
+                        """,
+                        code,
+                        TOP),
                 all -> {
-                    var found = entries(Vectors.of(SCHEDULES, "hours").where(column("code").ne(code)).exact(all, hours, TOP));
+                    var found =
+                            entries(
+                                    Vectors.of(SCHEDULES, "hours")
+                                            .where(column("code").ne(code))
+                                            .exact(all, hours, TOP));
                     AnswerCheck.ranking(found, expected, naturalOrder(), TOP, 1e-6);
                     return airportLines(found, 4);
                 });
@@ -145,16 +192,30 @@ final class DemoQuestions {
         var expected = local.delays(WEEK.toMillis()).entrySet().stream().limit(TOP).toList();
         return new Question(
                 "Time series: approximate quantiles of delays in the first weeks",
-                String.format(Locale.ROOT, """
-                TimeSeries.buckets(DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE),
-                    Duration.ofDays(7), count(), quantiles(VALUE, 200)).limit(%d).list(all)\
-                """, TOP),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        TimeSeries.buckets(DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE),
+                            Duration.ofDays(7), count(), quantiles(VALUE, 200)).limit(%d).list(all)\
+                        """,
+                        TOP),
                 all -> {
-                    List<Row> weeks = TimeSeries.buckets(DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE), WEEK, count(), quantiles(VALUE, 200)).limit(TOP).list(all);
+                    List<Row> weeks =
+                            TimeSeries.buckets(
+                                            DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE),
+                                            WEEK,
+                                            count(),
+                                            quantiles(VALUE, 200))
+                                    .limit(TOP)
+                                    .list(all);
                     AnswerCheck.equal("the number of weeks", weeks.size(), expected.size());
                     List<String> lines = new ArrayList<>();
                     for (int i = 0; i < weeks.size(); i++) {
-                        lines.add(checkedWeek(weeks.get(i), expected.get(i).getKey(), expected.get(i).getValue()));
+                        lines.add(
+                                checkedWeek(
+                                        weeks.get(i),
+                                        expected.get(i).getKey(),
+                                        expected.get(i).getValue()));
                     }
                     return lines;
                 });
@@ -166,19 +227,38 @@ final class DemoQuestions {
         AnswerCheck.equal("the number of flights", week.getLong("count"), delays.size());
         AnswerCheck.quantile(sketch, 0.5, delays);
         AnswerCheck.quantile(sketch, 0.9, delays);
-        return String.format(Locale.ROOT, "from %s  %,5d flights  median %3.0f min  p90 %3.0f min", LocalDate.ofInstant(Instant.ofEpochMilli(start), ZoneOffset.UTC), week.getLong("count"), sketch.at(0.5), sketch.at(0.9));
+        return String.format(
+                Locale.ROOT,
+                "from %s  %,5d flights  median %3.0f min  p90 %3.0f min",
+                LocalDate.ofInstant(Instant.ofEpochMilli(start), ZoneOffset.UTC),
+                week.getLong("count"),
+                sketch.at(0.5),
+                sketch.at(0.9));
     }
 
     private Question spatial() {
         Map<String, Double> expected = local.distances(busiest, RADIUS_METRES);
         return new Question(
                 "Spatial: airports within 100 km of " + busiest.code() + ", in metres",
-                String.format(Locale.ROOT, """
-                Spatial.of(AIRPORTS, "at")
-                    .withinDistance(all, Shapes.point(%.4f, %.4f), %d)\
-                """, busiest.longitude(), busiest.latitude(), RADIUS_METRES),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        Spatial.of(AIRPORTS, "at")
+                            .withinDistance(all, Shapes.point(%.4f, %.4f), %d)\
+                        """,
+                        busiest.longitude(),
+                        busiest.latitude(),
+                        RADIUS_METRES),
                 all -> {
-                    var found = entries(Spatial.of(AIRPORTS, "at").withinDistance(all, Shapes.point(busiest.longitude(), busiest.latitude()), RADIUS_METRES));
+                    var found =
+                            entries(
+                                    Spatial.of(AIRPORTS, "at")
+                                            .withinDistance(
+                                                    all,
+                                                    Shapes.point(
+                                                            busiest.longitude(),
+                                                            busiest.latitude()),
+                                                    RADIUS_METRES));
                     AnswerCheck.ranking(found, expected, naturalOrder(), Integer.MAX_VALUE, 0.5);
                     List<String> lines = new ArrayList<>(airportLines(found, 0));
                     if (found.size() > TOP) {
@@ -198,17 +278,27 @@ final class DemoQuestions {
         double expected = local.rainfall(from, to);
         return new Question(
                 "Array: rainfall in a region of the grid",
-                String.format(Locale.ROOT, """
-                RAINFALL.slice(new long[] {%d, %d}, new long[] {%d, %d})
-                    .aggregate(count(), sum(column("value"))).single(all)\
-                """, from[0], from[1], to[0], to[1]),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        RAINFALL.slice(new long[] {%d, %d}, new long[] {%d, %d})
+                            .aggregate(count(), sum(column("value"))).single(all)\
+                        """,
+                        from[0],
+                        from[1],
+                        to[0],
+                        to[1]),
                 vshardCount(from, to),
                 all -> {
-                    Row total = RAINFALL.slice(from, to).aggregate(count(), sum(column("value"))).single(all);
+                    Row total =
+                            RAINFALL.slice(from, to)
+                                    .aggregate(count(), sum(column("value")))
+                                    .single(all);
                     double rain = total.getDouble("sum");
                     AnswerCheck.equal("the number of cells", total.getLong("count"), cells);
                     AnswerCheck.close("the sum", rain, expected, 1e-9 * (1 + Math.abs(expected)));
-                    return List.of(String.format(Locale.ROOT, "sum %,.0f in %,d cells", rain, cells));
+                    return List.of(
+                            String.format(Locale.ROOT, "sum %,.0f in %,d cells", rain, cells));
                 });
     }
 
@@ -228,6 +318,15 @@ final class DemoQuestions {
 
     private List<String> airportLines(List<Map.Entry<String, Double>> found, int decimals) {
         String layout = "%s  %,6." + decimals + "f  %s";
-        return found.stream().limit(TOP).map(one -> String.format(Locale.ROOT, layout, one.getKey(), one.getValue(), names.getOrDefault(one.getKey(), ""))).toList();
+        return found.stream()
+                .limit(TOP)
+                .map(one ->
+                        String.format(
+                                Locale.ROOT,
+                                layout,
+                                one.getKey(),
+                                one.getValue(),
+                                names.getOrDefault(one.getKey(), "")))
+                .toList();
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.query.Receipt;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class RunningQuery implements AutoCloseable {
     private final Set<Long> calls = new LinkedHashSet<>();
 
     // guarded by this
-    private final Set<CompletableFuture<?>> pending = new LinkedHashSet<>();
+    private final List<CompletableFuture<?>> pending = new ArrayList<>();
     private @Nullable QueryFailure end;
 
     RunningQuery(QueryHost host, long id, String name, QueryOptions options, long deadlineNanos) {

@@ -11,72 +11,82 @@ import java.util.stream.DoubleStream;
 /// @param length of a round; its last call may end later
 /// @param count measured rounds of each side
 record AlternatingRounds(Duration length, int count) {
-/// The medians of the rounds of both sides.
-record Medians(double measured, double baseline) {
-double ratio() { return measured / baseline; }
-}
+    /// The medians of the rounds of both sides.
+    record Medians(double measured, double baseline) {
+        double ratio() {
+            return measured / baseline;
+        }
+    }
 
-/// Runs one round of one side, and returns its figure.
-interface RoundFigure { double measure(Duration length); }
+    /// Runs one round of one side, and returns its figure.
+    interface RoundFigure {
+        double measure(Duration length);
+    }
 
-/// Rounds of twice the length, since a p99 needs many samples.
-AlternatingRounds doubled() { return new AlternatingRounds(length.multipliedBy(2), count); }
+    /// Rounds of twice the length, since a p99 needs many samples.
+    AlternatingRounds doubled() {
+        return new AlternatingRounds(length.multipliedBy(2), count);
+    }
 
-/// Warms each side up for two rounds, and then measures.
-Medians compare(RoundFigure measured, RoundFigure baseline) {
-var _ = measured.measure(length.multipliedBy(2));
-var _ = baseline.measure(length.multipliedBy(2));
-double[] first = new double[count];
-double[] second = new double[count];
-for (int round = 0; round < count; round++) {
-first[round] = measured.measure(length);
-second[round] = baseline.measure(length);
-}
-return new Medians(quantile(first, 0.5), quantile(second, 0.5));
-}
+    /// Warms each side up for two rounds, and then measures.
+    Medians compare(RoundFigure measured, RoundFigure baseline) {
+        var _ = measured.measure(length.multipliedBy(2));
+        var _ = baseline.measure(length.multipliedBy(2));
+        double[] first = new double[count];
+        double[] second = new double[count];
+        for (int round = 0; round < count; round++) {
+            first[round] = measured.measure(length);
+            second[round] = baseline.measure(length);
+        }
+        return new Medians(quantile(first, 0.5), quantile(second, 0.5));
+    }
 
-/// Calls per second.
-static <T> RoundFigure rate(Supplier<T> call, Consumer<T> check) {
-return length -> 1000 / Arrays.stream(millis(length, call, check)).average().orElseThrow();
-}
+    /// Calls per second.
+    static <T> RoundFigure rate(Supplier<T> call, Consumer<T> check) {
+        return length -> 1000 / Arrays.stream(millis(length, call, check)).average().orElseThrow();
+    }
 
-/// A quantile of the latency in milliseconds.
-static <T> RoundFigure latency(double quantile, Supplier<T> call, Consumer<T> check) {
-return length -> quantile(millis(length, call, check), quantile);
-}
+    /// A quantile of the latency in milliseconds.
+    static <T> RoundFigure latency(double quantile, Supplier<T> call, Consumer<T> check) {
+        return length -> quantile(millis(length, call, check), quantile);
+    }
 
-/// Repeats a call, at least once, and returns its latencies. They exclude the check of the
-/// answer.
-static <T> double[] millis(Duration length, Supplier<T> call, Consumer<T> check) {
-DoubleStream.Builder millis = DoubleStream.builder();
-long end = System.nanoTime() + length.toNanos();
-do {
-long start = System.nanoTime();
-T answer = call.get();
-millis.add((System.nanoTime() - start) / 1e6);
-check.accept(answer);
-} while (System.nanoTime() - end < 0);
-return millis.build().toArray();
-}
+    /// Repeats a call, at least once, and returns its latencies. They exclude the check of the
+    /// answer.
+    static <T> double[] millis(Duration length, Supplier<T> call, Consumer<T> check) {
+        DoubleStream.Builder millis = DoubleStream.builder();
+        long end = System.nanoTime() + length.toNanos();
+        do {
+            long start = System.nanoTime();
+            T answer = call.get();
+            millis.add((System.nanoTime() - start) / 1e6);
+            check.accept(answer);
+        } while (System.nanoTime() - end < 0);
+        return millis.build().toArray();
+    }
 
-/// The quantile by nearest rank.
-static double quantile(double[] values, double quantile) {
-double[] sorted = values.clone();
-Arrays.sort(sorted);
-return sorted[(int) Math.ceil(quantile * sorted.length) - 1];
-}
+    /// The quantile by nearest rank.
+    static double quantile(double[] values, double quantile) {
+        double[] sorted = values.clone();
+        Arrays.sort(sorted);
+        return sorted[(int) Math.ceil(quantile * sorted.length) - 1];
+    }
 
-/// A check that throws unless the answer equals this one.
-static <T> Consumer<T> expect(T expected) {
-return answer -> {
-if (!expected.equals(answer)) { throw new IllegalStateException("wrong answer: " + answer + " instead of " + expected); }
-};
-}
+    /// A check that throws unless the answer equals this one.
+    static <T> Consumer<T> expect(T expected) {
+        return answer -> {
+            if (!expected.equals(answer)) {
+                throw new IllegalStateException(
+                        "wrong answer: " + answer + " instead of " + expected);
+            }
+        };
+    }
 
-/// Throws unless two numbers agree within a relative tolerance.
-static void expectClose(String what, double answer, double expected, double tolerance) {
-if (Double.isNaN(answer) || Math.abs(answer - expected) > tolerance * Math.abs(expected)) {
-throw new IllegalStateException("wrong " + what + ": " + answer + " instead of " + expected);
-}
-}
+    /// Throws unless two numbers agree within a relative tolerance.
+    static void expectClose(String what, double answer, double expected, double tolerance) {
+        if (Double.isNaN(answer) || Math.abs(answer - expected) > tolerance * Math.abs(expected)) {
+            throw new IllegalStateException(
+                    "wrong " + what + ": " + answer + " instead of " + expected);
+        }
+    }
 }

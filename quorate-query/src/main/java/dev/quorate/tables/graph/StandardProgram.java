@@ -29,7 +29,7 @@ enum StandardProgram implements VertexProgram {
             return (1 - damping) * restart + damping * (messages + context.total() * restart);
         }
 
-        /// The rank of vertices without edges restarts, too.
+        // The rank of vertices without edges restarts, too.
         @Override
         public double share(double rank, int outDegree) {
             return outDegree == 0 ? rank : 0;

@@ -51,7 +51,9 @@ public record SortKey(String column, boolean isDescending) {
                 int at = order[i];
                 int result =
                         isInteger[i] && !left.isNull(at) && !right.isNull(at)
-                                ? signs[i] * Long.compare(left.getLong(at), right.getLong(at))
+                                ? signs[i]
+                                        * Integer.signum(
+                                                Long.compare(left.getLong(at), right.getLong(at)))
                                 : compare(left.get(at), right.get(at), signs[i]);
                 if (result != 0) {
                     return result;

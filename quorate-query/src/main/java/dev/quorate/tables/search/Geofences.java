@@ -107,36 +107,42 @@ public final class Geofences {
     }
 
     /// A state with one value per key.
-    private abstract static class Keyed<V> {
+    private abstract static class Keyed<C, Q, A, V>
+            implements MovableState<C, Q, A, Map<String, V>> {
         final Map<String, V> values = new TreeMap<>();
 
+        @Override
         public Map<String, V> save() {
             return values;
         }
 
+        @Override
         public Map<String, V> save(String key) {
             return Map.of(key, Objects.requireNonNull(values.get(key)));
         }
 
+        @Override
         public void load(Map<String, V> saved) {
             values.putAll(saved);
         }
 
+        @Override
         public void add(Map<String, V> saved) {
             values.putAll(saved);
         }
 
+        @Override
         public Collection<String> keys() {
             return values.keySet();
         }
 
+        @Override
         public void remove(String key) {
             values.remove(key);
         }
     }
 
-    private static final class FenceState extends Keyed<Fences>
-            implements MovableState<Definition, Long, Fences, Map<String, Fences>> {
+    private static final class FenceState extends Keyed<Definition, Long, Fences, Fences> {
         @Override
         public Fences apply(ServiceCommand<Definition> command) {
             SortedMap<String, String> areas = query(command.key(), -1L).areas();
@@ -153,8 +159,7 @@ public final class Geofences {
         }
     }
 
-    private static final class PresenceState extends Keyed<Presence>
-            implements MovableState<Presence, Void, Transitions, Map<String, Presence>> {
+    private static final class PresenceState extends Keyed<Presence, Void, Transitions, Presence> {
         @Override
         public Transitions apply(ServiceCommand<Presence> report) {
             List<String> before = fencesOf(report.key());

@@ -45,7 +45,7 @@ public final class TableClient {
     private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
     private static final int LOAD_BYTES = 16 << 20;
 
-    private record Lookup(Table table, String key) {}
+    record Lookup(Table table, String key) {}
 
     static final Operation<TableView, Lookup, List<Bytes>> GET =
             Operation.of(

@@ -153,10 +153,7 @@ public final class PeerCodec {
             }
             case PeerMessage.QueryFrame(Bytes content) ->
                     content.writeTo(target.putInt(content.length()));
-            case Gossip(Bytes datagram) -> {
-                target.putInt(datagram.length());
-                datagram.writeTo(target);
-            }
+            case Gossip(Bytes datagram) -> datagram.writeTo(target.putInt(datagram.length()));
             case OwnAddress(long bootEpoch, String address) ->
                     putAddress(bootEpoch, address, target);
             case PeerAddress(NodeId node, long bootEpoch, String address) -> {

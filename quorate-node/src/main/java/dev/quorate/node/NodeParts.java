@@ -146,8 +146,7 @@ final class NodeParts {
         liveness = liveness();
         adapter.deliverGossipTo(liveness);
         register("liveness", this::endLiveness, liveness::trouble, "links");
-        Reactor.Parts parts =
-                reactorParts(journalLane, metadataLane, snapshots, peers, registration);
+        var parts = reactorParts(journalLane, metadataLane, snapshots, peers, registration);
         reactor = Reactor.start(core, parts, links.sharedLoop());
         register(
                 "reactor",

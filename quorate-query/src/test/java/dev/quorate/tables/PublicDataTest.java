@@ -6,7 +6,6 @@ import static dev.quorate.tables.relation.Aggregate.countDistinct;
 import static dev.quorate.tables.relation.Aggregate.last;
 import static dev.quorate.tables.relation.Aggregate.max;
 import static dev.quorate.tables.relation.Aggregate.min;
-import static dev.quorate.tables.relation.Aggregate.read;
 import static dev.quorate.tables.relation.Aggregate.sum;
 import static dev.quorate.tables.relation.Aggregate.variance;
 import static dev.quorate.tables.relation.Expr.column;

@@ -19,8 +19,9 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
     private static final Logger LOG = LoggerFactory.getLogger(QueryThreads.class);
     private static final long SLICE_NANOS = 20_000_000;
 
-    /// The nice value of the threads, so that the system prefers Raft and writes.
-    private static final int NICE = 15;
+    /// The nice value of the threads, so that the system prefers Raft and writes. Not much more: a
+    /// garbage collection stops all other threads until these have had a CPU, too.
+    private static final int NICE = 4;
 
     /// Work that has yielded, and waits on its own thread.
     private record Paused(Semaphore turn) implements Runnable {

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -112,8 +113,7 @@ public final class QueryBench implements Callable<Integer> {
                                             + " s");
                 } catch (IOException | SQLException | RuntimeException failure) {
                     hasFailed = true;
-                    command.getErr().println(name + " failed:");
-                    failure.printStackTrace(command.getErr());
+                    LoggerFactory.getLogger(QueryBench.class).error("{} failed", name, failure);
                 }
                 command.getErr().flush();
             }

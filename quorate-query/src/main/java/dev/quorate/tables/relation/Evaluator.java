@@ -35,21 +35,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                 expr.operands.stream().map(operand -> of(operand, columns)).toList();
         return switch (expr.op) {
             case COLUMN, CONSTANT -> computed(expr, ValueType.of(expr.value), _ -> expr.value);
-            case PLUS -> arithmetic(expr, operands, Math::addExact, BigDecimal::add, Double::sum);
-            case MINUS ->
-                    arithmetic(
-                            expr,
-                            operands,
-                            Math::subtractExact,
-                            BigDecimal::subtract,
-                            (a, b) -> a - b);
-            case TIMES ->
-                    arithmetic(
-                            expr,
-                            operands,
-                            Math::multiplyExact,
-                            BigDecimal::multiply,
-                            (a, b) -> a * b);
+            case PLUS, MINUS, TIMES -> arithmetic(expr, operands);
             case DIVIDED ->
                     binary(
                             expr,
@@ -101,6 +87,17 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                             operands.get(1),
                             operands.get(2));
         };
+    }
+
+    private static Evaluator arithmetic(Expr expr, List<Evaluator> operands) {
+        if (expr.op == Expr.Op.PLUS) {
+            return arithmetic(expr, operands, Math::addExact, BigDecimal::add, Double::sum);
+        }
+        return expr.op == Expr.Op.MINUS
+                ? arithmetic(
+                        expr, operands, Math::subtractExact, BigDecimal::subtract, (a, b) -> a - b)
+                : arithmetic(
+                        expr, operands, Math::multiplyExact, BigDecimal::multiply, (a, b) -> a * b);
     }
 
     @Nullable Object valueOf(RowValues row) {

@@ -17,6 +17,7 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FSDirectory;
+import org.apache.lucene.store.NRTCachingDirectory;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class GroupIndex implements AutoCloseable {
     /// The lane waits while more is queued.
     private static final int QUEUE_BYTES_MAX = 1 << 20;
+
+    /// Each view after a write adds a tiny segment. Such files stay in memory until a commit, so
+    /// that they do not delay the journal's fsync.
+    private static final double CACHED_MIB_MAX = 1;
 
     private static final String FORMAT = "1";
     private static final String FORMAT_KEY = "format";
@@ -55,7 +60,8 @@ final class GroupIndex implements AutoCloseable {
     /// Opens the last commit; what was written after it is dropped.
     GroupIndex(Path path, IndexingThreads threads) throws IOException {
         this.threads = threads;
-        directory = FSDirectory.open(path);
+        directory =
+                new NRTCachingDirectory(FSDirectory.open(path), CACHED_MIB_MAX / 2, CACHED_MIB_MAX);
         try {
             writer =
                     new IndexWriter(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.quorate.tables.relation.Accumulator;
 import dev.quorate.tables.relation.Aggregate;
 import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.JoinKind;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.relation.SortKey;
 import dev.quorate.tables.search.Sphere;
@@ -77,6 +78,24 @@ class InputTest {
                 "s",
                 () -> Relation.of(TABLE).aggregate(Aggregate.sum(Expr.column("s"))));
         refused(InvalidInput.Problem.WRONG_TYPE, "s", () -> Text.of(TABLE, "s"));
+    }
+
+    @Test
+    void rowsThatMayBeEqualAreNotPaged() {
+        Relation all = Relation.of(Table.of("t", Column.integer("n")));
+        Relation pairs = all.join(JoinKind.INNER, all.as("b"), "n", "b.n");
+        for (Relation ambiguous :
+                List.of(all.select("n"), all.union(all), pairs.select("_key", "n"))) {
+            refused(InvalidInput.Problem.UNKNOWN_COLUMN, "after", () -> nextPage(ambiguous));
+        }
+        for (Relation unique : List.of(all, all.select("n").distinct(), pairs)) {
+            assertThat(nextPage(unique).columns()).isEqualTo(unique.columns());
+        }
+    }
+
+    private static Relation nextPage(Relation rows) {
+        return rows.orderBy(SortKey.ascending("n"))
+                .after(new Row(rows.columns(), Tuple.copyOf(_ -> null, rows.columns().size())));
     }
 
     @Test

@@ -210,14 +210,21 @@ public final class Relation {
         return new Relation(new PlanNode.Sort(plan, List.of(keys), PlanNode.Sort.UNLIMITED, null));
     }
 
-    /// Only the rows that follow a row of this sorted relation: the next page. Rows that are equal
-    /// in all columns count as one position, so keep `_key` or the keys of groups.
+    /// Only the rows that follow a row of this sorted relation: the next page. The relation must
+    /// have the `_key` of each table, or the keys of its groups.
     public Relation after(Row last) {
         if (!(plan instanceof PlanNode.Sort sort) || !last.columns().equals(columns)) {
             throw new InvalidInput(
                     InvalidInput.Problem.UNKNOWN_COLUMN,
                     "after",
                     "it must follow orderBy, with a row that has the same columns");
+        }
+        if (RowIdentity.of(plan).isEmpty()) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.UNKNOWN_COLUMN,
+                    "after",
+                    "equal rows would be skipped; keep the _key of each table or the keys of the"
+                            + " groups, or use distinct or stream");
         }
         return new Relation(
                 new PlanNode.Sort(sort.input(), sort.keys(), sort.limit(), last.values()));

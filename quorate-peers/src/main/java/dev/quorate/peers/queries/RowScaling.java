@@ -3,6 +3,7 @@ package dev.quorate.peers.queries;
 import static dev.quorate.peers.queries.AlternatingRounds.expect;
 import static dev.quorate.peers.queries.AlternatingRounds.latency;
 
+import dev.quorate.api.ReadLevel;
 import dev.quorate.peers.queries.AlternatingRounds.RoundFigure;
 import dev.quorate.peers.queries.RatioLine.RatioLimit;
 import dev.quorate.tables.relation.Aggregate;
@@ -40,7 +41,7 @@ final class RowScaling {
     }
 
     /// Joins the table with itself on its unique amounts. A right join is never broadcast, so both
-    /// sizes shuffle both sides.
+    /// sizes shuffle both sides. At this level it does not wait for the pause between snapshots.
     private static RoundFigure join(TableCluster cluster, int rows) {
         SalesTable sales = cluster.sales(rows);
         Relation all = Relation.of(sales.table());
@@ -51,7 +52,7 @@ final class RowScaling {
                         .aggregate(Aggregate.sum(Expr.column("a.amount")));
         return latency(
                 0.5,
-                () -> sum.single(cluster.queries()).getLong("sum"),
+                () -> sum.single(cluster.queries().level(ReadLevel.LEASE)).getLong("sum"),
                 expect(sales.expectedSum()));
     }
 }

@@ -263,7 +263,7 @@ final class FamilyOracles {
                 (Long)
                         ranks.values().keySet().stream()
                                 .max(
-                                        Comparator.comparing(
+                                        Comparator.comparingInt(
                                                 vertex -> plain.outDegreeOf((Long) vertex)))
                                 .orElseThrow();
         var paths = new BFSShortestPath<>(plain).getPaths(source);
@@ -278,7 +278,7 @@ final class FamilyOracles {
         long matches = 0;
         for (long[] a : edges) {
             for (long[] b : edges) {
-                if (!a.equals(b) && b[0] == a[0]) {
+                if (a != b && b[0] == a[0]) {
                     matches +=
                             1
                                     + edges.stream()

@@ -275,9 +275,11 @@ class PublicDataTest {
         TimeSeries nist = new TimeSeries("nist", Duration.ofMillis(7));
         for (String[] known :
                 fields(
-                        "Lew -177.435 277.332168044316\n"
-                                + "Michelso 299.8524 0.0790105478190518\n"
-                                + "NumAcc3 1000000.2 0.1",
+                        """
+                        Lew -177.435 277.332168044316
+                        Michelso 299.8524 0.0790105478190518
+                        NumAcc3 1000000.2 0.1\
+                        """,
                         " ")) {
             List<String[]> values =
                     fields(

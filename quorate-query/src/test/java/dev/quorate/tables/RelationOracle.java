@@ -196,7 +196,12 @@ final class RelationOracle implements AutoCloseable {
                         (pairs ? joined.select("a._key", "b.id") : joined.select("a._key"))
                                 .orderBy()
                                 .list(
-                                        key.equals("id") || kind.ordinal() % 2 == 0
+                                        key.equals("id")
+                                                        || List.of(
+                                                                        JoinKind.INNER,
+                                                                        JoinKind.RIGHT,
+                                                                        JoinKind.SEMI)
+                                                                .contains(kind)
                                                 ? queries
                                                 : queries.memory(64 << 10)),
                         "SELECT a._key%s FROM sales a %s JOIN shops b ON shop = %s AND town <> 't3' ORDER BY ALL"

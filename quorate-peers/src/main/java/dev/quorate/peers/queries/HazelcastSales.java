@@ -37,7 +37,7 @@ final class HazelcastSales {
                         });
     }
 
-    private interface SalesSerializable extends IdentifiedDataSerializable {
+    interface SalesSerializable extends IdentifiedDataSerializable {
         @Override
         default int getFactoryId() {
             return FACTORY;

@@ -278,7 +278,7 @@ final class FamilyOracles {
         long matches = 0;
         for (long[] a : edges) {
             for (long[] b : edges) {
-                if (a != b && b[0] == a[0]) {
+                if (b[0] == a[0] && edges.indexOf(a) != edges.indexOf(b)) {
                     matches +=
                             1
                                     + edges.stream()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.history.LinearizabilityChecker;
 import dev.quorate.sim.history.LinearizabilityChecker.Verdict;
-import dev.quorate.sim.history.RegisterOperation;
-import dev.quorate.sim.history.RegisterOperation.Kind;
+import dev.quorate.sim.history.Operation;
+import dev.quorate.sim.history.Operation.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -56,7 +56,7 @@ final class HotKeys implements AutoCloseable {
             """;
 
     private final JedisCluster jedis;
-    private final Map<String, Queue<RegisterOperation>> histories = new ConcurrentSkipListMap<>();
+    private final Map<String, Queue<Operation>> histories = new ConcurrentSkipListMap<>();
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicBoolean working = new AtomicBoolean(true);
@@ -78,20 +78,20 @@ final class HotKeys implements AutoCloseable {
             Kind kind = KINDS.get(random.nextInt(KINDS.size()));
             // argument 0 deletes the key
             long argument = kind == Kind.WRITE && random.nextInt(3) == 0 ? 0 : value;
-            RegisterOperation operation = operate(key, kind, argument);
+            Operation operation = operate(key, kind, argument);
             histories.computeIfAbsent(key, _ -> new ConcurrentLinkedQueue<>()).add(operation);
             LockSupport.parkNanos(operation.isAnswered() ? PAUSE_NANOS : UNANSWERED_NANOS);
         }
     }
 
-    private RegisterOperation operate(String key, Kind kind, long argument) {
+    private Operation operate(String key, Kind kind, long argument) {
         long call = System.nanoTime();
         try {
             long before = number(send(key, kind, argument));
             answered.incrementAndGet();
-            return new RegisterOperation(kind, argument, 0, before, call, System.nanoTime());
+            return new Operation(kind, argument, 0, before, call, System.nanoTime());
         } catch (JedisException unknown) {
-            return new RegisterOperation(kind, argument, 0, 0, call, NEVER);
+            return new Operation(kind, argument, 0, 0, call, NEVER);
         }
     }
 
@@ -117,7 +117,7 @@ final class HotKeys implements AutoCloseable {
         return key.endsWith(":" + HASH);
     }
 
-    private static boolean hasWrite(Queue<RegisterOperation> history) {
+    private static boolean hasWrite(Queue<Operation> history) {
         return history.stream().anyMatch(one -> one.kind() == Kind.WRITE && one.isAnswered());
     }
 
@@ -130,8 +130,8 @@ final class HotKeys implements AutoCloseable {
         close();
         LinearizabilityChecker checker = new LinearizabilityChecker(STEPS_MAX);
         int undecided = 0;
-        for (Map.Entry<String, Queue<RegisterOperation>> history : histories.entrySet()) {
-            List<RegisterOperation> operations = List.copyOf(history.getValue());
+        for (Map.Entry<String, Queue<Operation>> history : histories.entrySet()) {
+            List<Operation> operations = List.copyOf(history.getValue());
             Verdict verdict = checker.check(operations);
             assertThat(verdict)
                     .as(() -> history.getKey() + " is not linearizable: " + operations)

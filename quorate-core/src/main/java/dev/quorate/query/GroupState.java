@@ -3,7 +3,7 @@ package dev.quorate.query;
 import dev.quorate.api.StateMachine;
 import dev.quorate.types.VShardSet;
 
-/// The view type of an [Operation] that reads the machine itself, on its lane.
+/// The view type of an [GatherOperation] that reads the machine itself, on its lane.
 public interface GroupState {
     /// The machine, which the operation must not change.
     StateMachine machine();

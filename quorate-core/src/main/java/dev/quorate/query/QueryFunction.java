@@ -7,7 +7,8 @@ import dev.quorate.service.Codec;
 ///
 /// @param <Q> requests
 /// @param <P> results
-public sealed interface QueryFunction<Q, P> permits Operation, ScanOperation, NodeOperation, Round {
+public sealed interface QueryFunction<Q, P>
+        permits GatherOperation, ScanOperation, NodeOperation, Round {
     /// Identifies the function on all nodes. Names that begin with `quorate.` are reserved.
     String name();
 

@@ -3,15 +3,15 @@ package dev.quorate.query;
 import dev.quorate.service.Codec;
 import dev.quorate.types.VShardSet;
 
-/// See [Operation#of].
+/// See [GatherOperation#of].
 record SimpleOperation<V, Q, P>(
         String name,
         Class<V> viewType,
         Codec<Q> requests,
         Codec<P> results,
-        Operation.Reader<V, Q, P> reader,
-        Operation.Combiner<Q, P> combiner)
-        implements Operation<V, Q, P> {
+        GatherOperation.Reader<V, Q, P> reader,
+        GatherOperation.Combiner<Q, P> combiner)
+        implements GatherOperation<V, Q, P> {
     @Override
     public P run(V view, VShardSet vshards, Q request, Budget budget) {
         return reader.run(view, vshards, request, budget);

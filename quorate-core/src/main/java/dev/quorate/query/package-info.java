@@ -1,5 +1,5 @@
 /// What applications implement for queries over many vShards; see `docs/queries.md`. Start with
-/// [dev.quorate.query.Operation].
+/// [dev.quorate.query.GatherOperation].
 @NullMarked
 package dev.quorate.query;
 

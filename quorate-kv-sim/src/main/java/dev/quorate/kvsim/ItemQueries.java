@@ -2,9 +2,9 @@ package dev.quorate.kvsim;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
 import dev.quorate.query.NodeOperation;
-import dev.quorate.query.Operation;
 import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.service.Codec;
@@ -31,8 +31,8 @@ final class ItemQueries {
                     });
 
     /// The request is ignored, and may be large.
-    static final Operation<ViewedListMachine.View, Bytes, List<Long>> GATHER =
-            Operation.of(
+    static final GatherOperation<ViewedListMachine.View, Bytes, List<Long>> GATHER =
+            GatherOperation.of(
                     "items",
                     ViewedListMachine.View.class,
                     Formats.BYTES,
@@ -40,8 +40,8 @@ final class ItemQueries {
                     (view, mask, _, budget) -> view.read(mask, budget),
                     (_, left, right) -> joined(left, right));
 
-    static final Operation<GroupState, Bytes, List<Long>> ON_LANE =
-            Operation.of(
+    static final GatherOperation<GroupState, Bytes, List<Long>> ON_LANE =
+            GatherOperation.of(
                     "items on the lane",
                     GroupState.class,
                     Formats.BYTES,

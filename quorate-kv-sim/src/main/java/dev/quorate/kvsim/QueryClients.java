@@ -9,8 +9,8 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.query.Formats;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
-import dev.quorate.query.Operation;
 import dev.quorate.query.Receipt;
 import dev.quorate.sim.Prng;
 import dev.quorate.types.Bytes;
@@ -238,7 +238,7 @@ final class QueryClients {
     }
 
     private void gather(Reading reading, Queries queries) {
-        Operation<?, Bytes, List<Long>> operation =
+        GatherOperation<?, Bytes, List<Long>> operation =
                 random.chance(0.15) ? ItemQueries.ON_LANE : ItemQueries.GATHER;
         switch (queries.gatherPartial(operation, padding())) {
             case Gathered.Complete<List<Long>> complete ->

@@ -3,8 +3,8 @@ package dev.quorate.node;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.node.query.PartitionRows;
 import dev.quorate.node.query.RunningQuery;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.MergedIterator;
-import dev.quorate.query.Operation;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.Round;
@@ -51,7 +51,7 @@ public final class Job {
     }
 
     /// Runs an operation on all views.
-    public <Q, P> P gather(Operation<?, Q, P> operation, Q request) {
+    public <Q, P> P gather(GatherOperation<?, Q, P> operation, Q request) {
         List<RunningQuery.Answer> answers = onViews(operation, request);
         answers.forEach(query::finish);
         return Queries.combine(

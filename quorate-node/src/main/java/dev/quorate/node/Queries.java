@@ -10,9 +10,9 @@ import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.RunningQuery;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
-import dev.quorate.query.Operation;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
@@ -176,12 +176,12 @@ public final class Queries {
     // ---- one round ----
 
     /// Runs an operation on all requested vShards, and combines the results.
-    public <Q, P> P gather(Operation<?, Q, P> operation, Q request) {
+    public <Q, P> P gather(GatherOperation<?, Q, P> operation, Q request) {
         return complete(gatherPartial(operation, request));
     }
 
     /// Like [#gather], but returns what it has at the deadline.
-    public <Q, P> Gathered<P> gatherPartial(Operation<?, Q, P> operation, Q request) {
+    public <Q, P> Gathered<P> gatherPartial(GatherOperation<?, Q, P> operation, Q request) {
         if (options.consistency == QueryOptions.Consistency.ONE_MOMENT
                 && options.snapshot == null) {
             return job(
@@ -199,7 +199,7 @@ public final class Queries {
 
     /// Like [#gather], without blocking; not at a snapshot or at one moment. The future completes
     /// on a thread that may block, and cancelling it cancels the query.
-    public <Q, P> CompletableFuture<P> gatherAsync(Operation<?, Q, P> operation, Q request) {
+    public <Q, P> CompletableFuture<P> gatherAsync(GatherOperation<?, Q, P> operation, Q request) {
         if (options.snapshot != null
                 || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
             throw new IllegalStateException("gatherAsync cannot read one moment: use gather");
@@ -237,7 +237,7 @@ public final class Queries {
     }
 
     private <Q, P> Gathered<P> gathered(
-            RunningQuery.Scattered scattered, Operation<?, Q, P> operation, Q request) {
+            RunningQuery.Scattered scattered, GatherOperation<?, Q, P> operation, Q request) {
         options.receipts.accept(scattered.receipt());
         Optional<P> value =
                 combine(
@@ -292,7 +292,7 @@ public final class Queries {
     }
 
     /// Runs an operation on one vShard, in whichever group it is.
-    public <Q, P> P call(VShardId vshard, Operation<?, Q, P> operation, Q request) {
+    public <Q, P> P call(VShardId vshard, GatherOperation<?, Q, P> operation, Q request) {
         return over(VShardSet.of(List.of(vshard))).gather(operation, request);
     }
 

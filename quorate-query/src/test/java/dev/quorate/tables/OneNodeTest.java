@@ -13,7 +13,7 @@ import dev.quorate.node.QueryStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.tables.relation.JoinKind;
@@ -246,7 +246,7 @@ class OneNodeTest {
         Table numbers = Table.of("numbers", Column.integer("n"));
         client.put(numbers, List.of(numbers.row("a", Long.MAX_VALUE), numbers.row("b", 1)));
         var unknown =
-                Operation.of(
+                GatherOperation.of(
                         "unknown",
                         Scannable.class,
                         Formats.LONG,

@@ -4,7 +4,7 @@ import dev.quorate.gather.QueryLimits;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.gather.QueryResources;
 import dev.quorate.gather.WorkBudget;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Checks that an [Operation] gives one result however the vShards are spread over groups. For unit
-/// tests.
+/// Checks that an [GatherOperation] gives one result however the vShards are spread over groups.
+/// For unit tests.
 ///
 /// ```java
 /// OperationContract.check(COUNT, machine.view(), filter);
@@ -32,14 +32,14 @@ public final class OperationContract {
     ///
     /// @param view should have rows in many vShards
     /// @throws AssertionError with the masks that give another result
-    public static <V, Q, P> void check(Operation<V, Q, P> operation, V view, Q request) {
+    public static <V, Q, P> void check(GatherOperation<V, Q, P> operation, V view, Q request) {
         check(operation, view, request, Objects::deepEquals);
     }
 
     /// The same with a comparison for results that may differ, such as sums of floating-point
     /// numbers or lists without an order.
     public static <V, Q, P> void check(
-            Operation<V, Q, P> operation, V view, Q request, BiPredicate<P, P> isEqual) {
+            GatherOperation<V, Q, P> operation, V view, Q request, BiPredicate<P, P> isEqual) {
         Q decoded = operation.requests().decode(operation.requests().encode(request));
         P whole = run(operation, view, VShardSet.ALL, request);
         Prng random = new Prng(1);
@@ -75,7 +75,7 @@ public final class OperationContract {
     }
 
     private static <V, Q, P> P run(
-            Operation<V, Q, P> operation, V view, VShardSet mask, Q request) {
+            GatherOperation<V, Q, P> operation, V view, VShardSet mask, Q request) {
         QueryResources memory =
                 new QueryResources(
                         QueryLimits.of(1, Long.MAX_VALUE, 0),

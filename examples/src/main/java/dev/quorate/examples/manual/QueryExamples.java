@@ -11,7 +11,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Receipt;
 import dev.quorate.tables.Approximation;
 import dev.quorate.tables.Column;
@@ -49,8 +49,8 @@ final class QueryExamples {
             Table.of(
                     "flights", Column.string("from"), Column.string("to"), Column.integer("delay"));
 
-    static final Operation<Scannable, String, Long> COUNT_ROWS =
-            Operation.of(
+    static final GatherOperation<Scannable, String, Long> COUNT_ROWS =
+            GatherOperation.of(
                     "count-rows",
                     Scannable.class,
                     Formats.TEXT,

@@ -5,8 +5,8 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
-import dev.quorate.query.Operation;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 
@@ -14,8 +14,8 @@ import dev.quorate.types.VShardSet;
 /// keys of vShards that are moving.
 public final class KeyCount {
     /// The operation; its request is ignored.
-    public static final Operation<GroupState, Bytes, Long> OPERATION =
-            Operation.of(
+    public static final GatherOperation<GroupState, Bytes, Long> OPERATION =
+            GatherOperation.of(
                     "quorate.kv.count",
                     GroupState.class,
                     Formats.BYTES,

@@ -2,8 +2,8 @@ package dev.quorate.node.query;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.query.Budget;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
-import dev.quorate.query.Operation;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// An operation with its request, which is decoded once, and the combined result of the groups that
 /// it has read. Thread-safe.
 final class BoundOperation<V, Q, P> {
-    private final Operation<V, Q, P> operation;
+    private final GatherOperation<V, Q, P> operation;
     private final Bytes encodedRequest;
     private @Nullable Q request;
     private @Nullable P combined;
 
-    BoundOperation(Operation<V, Q, P> operation, Bytes encodedRequest) {
+    BoundOperation(GatherOperation<V, Q, P> operation, Bytes encodedRequest) {
         this.operation = operation;
         this.encodedRequest = encodedRequest;
     }

@@ -5,9 +5,9 @@ import dev.quorate.api.Outcome;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
 import dev.quorate.query.NodeOperation;
-import dev.quorate.query.Operation;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -22,8 +22,8 @@ import java.util.function.LongFunction;
 /// The functions that every node has.
 public final class BuiltInQueries {
     /// Asks the services of each group; request and replies as in a snapshot.
-    public static final Operation<GroupState, Bytes, List<Bytes>> READ_SERVICES =
-            Operation.of(
+    public static final GatherOperation<GroupState, Bytes, List<Bytes>> READ_SERVICES =
+            GatherOperation.of(
                     "quorate.services",
                     GroupState.class,
                     Formats.BYTES,

@@ -5,8 +5,8 @@ import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.query.Budget;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.NodeOperation;
-import dev.quorate.query.Operation;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Round;
@@ -116,7 +116,7 @@ final class QueryWorker {
 
     private static BoundOperation<?, ?, ?> bind(
             QueryFunction<?, ?> function, QueryRequest.Named named) {
-        if (function instanceof Operation<?, ?, ?> operation) {
+        if (function instanceof GatherOperation<?, ?, ?> operation) {
             return new BoundOperation<>(operation, named.request());
         }
         throw wrongKind(named);

@@ -10,7 +10,7 @@ import dev.quorate.peers.queries.AlternatingRounds.RoundFigure;
 import dev.quorate.peers.queries.RatioLine.RatioLimit;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Receipt;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
@@ -35,8 +35,8 @@ final class GatherLatency {
                     new Service.Codecs<>(Formats.LONG, Formats.LONG, Formats.LONG, Formats.LONG));
 
     /// Counts vShards.
-    static final Operation<Scannable, Long, Long> EMPTY =
-            Operation.of(
+    static final GatherOperation<Scannable, Long, Long> EMPTY =
+            GatherOperation.of(
                     "bench.empty",
                     Scannable.class,
                     Formats.LONG,
@@ -96,9 +96,9 @@ final class GatherLatency {
     /// budget as any operation must, so it ends if the request is cancelled.
     ///
     /// @param self the node that registers the operation
-    static Operation<Scannable, StallRequest, Long> stalling(long self) {
+    static GatherOperation<Scannable, StallRequest, Long> stalling(long self) {
         AtomicLong lastStalled = new AtomicLong(-1);
-        return Operation.of(
+        return GatherOperation.of(
                 "bench.stalling",
                 Scannable.class,
                 Formats.of(

@@ -2,7 +2,7 @@ package dev.quorate.tables.relation;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Partition;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Round;
@@ -46,8 +46,8 @@ public final class RelationFunctions {
         private static final long serialVersionUID = 1L;
     }
 
-    static final Operation<Scannable, PlanNode, SmallResult> GATHER =
-            Operation.of(
+    static final GatherOperation<Scannable, PlanNode, SmallResult> GATHER =
+            GatherOperation.of(
                     "quorate.relation",
                     Scannable.class,
                     PlanCodec.PLAN,

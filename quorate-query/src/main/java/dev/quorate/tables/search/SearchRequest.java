@@ -2,7 +2,7 @@ package dev.quorate.tables.search;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
@@ -78,9 +78,9 @@ record SearchRequest(
     }
 
     /// The operation that returns the hits with the lowest scores.
-    static <V> Operation<V, SearchRequest, List<Hit>> operation(
+    static <V> GatherOperation<V, SearchRequest, List<Hit>> operation(
             String name, Class<V> view, Search<V> search) {
-        return Operation.of(
+        return GatherOperation.of(
                 name,
                 view,
                 FORMAT,

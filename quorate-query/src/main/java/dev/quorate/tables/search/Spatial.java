@@ -2,7 +2,7 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
@@ -47,7 +47,7 @@ public final class Spatial {
     private static final int CELLS_MAX = 4_096;
     private static final List<Test> TESTS = List.of(Test.values());
 
-    static final Operation<Indexed, SearchRequest, List<Hit>> FIND =
+    static final GatherOperation<Indexed, SearchRequest, List<Hit>> FIND =
             SearchRequest.operation("quorate.spatial", Indexed.class, Spatial::find);
 
     private enum Test {

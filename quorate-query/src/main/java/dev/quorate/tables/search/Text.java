@@ -2,7 +2,7 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
@@ -48,7 +48,7 @@ public final class Text {
     private static final int WORDS_MAX = 1_000;
 
     /// Its scores are negated, so that the best hit has the lowest one.
-    static final Operation<Indexed, SearchRequest, List<Hit>> SCORE =
+    static final GatherOperation<Indexed, SearchRequest, List<Hit>> SCORE =
             SearchRequest.operation("quorate.text.score", Indexed.class, Text::score);
 
     private final Selection selection;

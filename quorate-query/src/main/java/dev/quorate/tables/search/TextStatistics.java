@@ -2,7 +2,7 @@ package dev.quorate.tables.search;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Indexed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// those of vShards that another group counts.
 final class TextStatistics {
     /// The rows with any term, all their terms, and then the rows with each term of the query.
-    static final Operation<Indexed, SearchRequest, List<Long>> COUNT =
-            Operation.of(
+    static final GatherOperation<Indexed, SearchRequest, List<Long>> COUNT =
+            GatherOperation.of(
                     "quorate.text.statistics",
                     Indexed.class,
                     SearchRequest.FORMAT,

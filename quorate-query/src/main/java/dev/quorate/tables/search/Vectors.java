@@ -2,7 +2,7 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.RowValues;
@@ -30,9 +30,9 @@ import org.apache.lucene.util.FixedBitSet;
 public final class Vectors {
     private static final int CANDIDATES = 64;
 
-    static final Operation<Scannable, SearchRequest, List<Hit>> EXACT =
+    static final GatherOperation<Scannable, SearchRequest, List<Hit>> EXACT =
             SearchRequest.operation("quorate.vectors.exact", Scannable.class, Vectors::scan);
-    static final Operation<Indexed, SearchRequest, List<Hit>> HNSW =
+    static final GatherOperation<Indexed, SearchRequest, List<Hit>> HNSW =
             SearchRequest.operation("quorate.vectors.hnsw", Indexed.class, Vectors::walk);
 
     /// Hits from HNSW graphs. Their distances are exact, but nearer rows may be missing, and

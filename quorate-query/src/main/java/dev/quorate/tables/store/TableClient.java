@@ -4,7 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Session;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
@@ -47,8 +47,8 @@ public final class TableClient {
 
     record Lookup(Table table, String key) {}
 
-    static final Operation<TableView, Lookup, List<Bytes>> GET =
-            Operation.of(
+    static final GatherOperation<TableView, Lookup, List<Bytes>> GET =
+            GatherOperation.of(
                     "quorate.tables.get",
                     TableView.class,
                     Formats.of(

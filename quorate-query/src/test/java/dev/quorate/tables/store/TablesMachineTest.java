@@ -8,7 +8,7 @@ import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.query.Formats;
-import dev.quorate.query.Operation;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.sim.OperationContract;
@@ -187,8 +187,8 @@ class TablesMachineTest {
         byte[] empty = FrozenTables.written(machine.checkpoint()).toByteArray();
         IntStream.range(0, 200)
                 .forEach(i -> apply(machine, put(i % 2 == 0 ? "k" + i : "{m}" + i, i)));
-        Operation<Scannable, Long, Long> sum =
-                Operation.of(
+        GatherOperation<Scannable, Long, Long> sum =
+                GatherOperation.of(
                         "sum",
                         Scannable.class,
                         Formats.LONG,
@@ -212,7 +212,7 @@ class TablesMachineTest {
                     0L,
                     (whole, combined) -> whole == 199 * 100 && combined.equals(whole));
             var ignoresItsMask =
-                    Operation.of(
+                    GatherOperation.of(
                             "bad",
                             Scannable.class,
                             Formats.LONG,

@@ -61,9 +61,9 @@ public final class LinearizabilityChecker {
     }
 
     /// Checks the history of one register with the initial value 0.
-    public Verdict check(List<RegisterOperation> history) {
-        List<RegisterOperation> relevant = withoutUnobserved(history);
-        int answered = (int) relevant.stream().filter(RegisterOperation::isAnswered).count();
+    public Verdict check(List<Operation> history) {
+        List<Operation> relevant = withoutUnobserved(history);
+        int answered = (int) relevant.stream().filter(Operation::isAnswered).count();
         Node head = linked(relevant);
         BitSet done = new BitSet(relevant.size());
         Set<State> seen = new HashSet<>();
@@ -77,7 +77,7 @@ public final class LinearizabilityChecker {
                 return Verdict.LINEARIZABLE;
             }
             if (at != head && at.isCall) {
-                RegisterOperation operation = relevant.get(at.operation);
+                Operation operation = relevant.get(at.operation);
                 if (operation.fits(value) && isNew(seen, done, at, operation.after(value))) {
                     taken.add(at);
                     values.add(value);
@@ -113,12 +113,12 @@ public final class LinearizabilityChecker {
         return seen.add(new State(with, value));
     }
 
-    private static List<RegisterOperation> withoutUnobserved(List<RegisterOperation> history) {
+    private static List<Operation> withoutUnobserved(List<Operation> history) {
         Set<Long> observed = new TreeSet<>();
-        for (RegisterOperation operation : history) {
+        for (Operation operation : history) {
             if (operation.isAnswered()) {
                 observed.add(operation.observed());
-            } else if (operation.kind() == RegisterOperation.Kind.COMPARE_AND_SET) {
+            } else if (operation.kind() == Operation.Kind.COMPARE_AND_SET) {
                 // if the operation took effect, the register held this value
                 observed.add(operation.expected());
             }
@@ -126,12 +126,12 @@ public final class LinearizabilityChecker {
         return history.stream()
                 .filter(operation ->
                         operation.isAnswered()
-                                || (operation.kind() != RegisterOperation.Kind.READ
+                                || (operation.kind() != Operation.Kind.READ
                                         && observed.contains(operation.argument())))
                 .toList();
     }
 
-    private static Node linked(List<RegisterOperation> operations) {
+    private static Node linked(List<Operation> operations) {
         record Moment(long nanos, Node node) {}
         List<Moment> moments = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {

@@ -4,8 +4,8 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.session.SessionKey;
 import dev.quorate.sim.history.LinearizabilityChecker;
-import dev.quorate.sim.history.RegisterOperation;
-import dev.quorate.sim.history.RegisterOperation.Kind;
+import dev.quorate.sim.history.Operation;
+import dev.quorate.sim.history.Operation.Kind;
 import dev.quorate.sim.workload.Workload.Next;
 import dev.quorate.sim.world.RegisterState;
 import dev.quorate.sim.world.World;
@@ -107,13 +107,12 @@ final class RegisterWorkload {
             then.givenUp();
         }
 
-        RegisterOperation unanswered() {
+        Operation unanswered() {
             return operation(0, Long.MAX_VALUE);
         }
 
-        private RegisterOperation operation(long observed, long returnNanos) {
-            return new RegisterOperation(
-                    kind, argument, expected, observed, calledNanos, returnNanos);
+        private Operation operation(long observed, long returnNanos) {
+            return new Operation(kind, argument, expected, observed, calledNanos, returnNanos);
         }
 
         @Override
@@ -125,7 +124,7 @@ final class RegisterWorkload {
 
     private final World world;
     private final RequestClient requests;
-    private final TreeMap<Long, List<RegisterOperation>> histories = new TreeMap<>();
+    private final TreeMap<Long, List<Operation>> histories = new TreeMap<>();
     private final TreeMap<Long, TreeSet<Long>> proposed = new TreeMap<>();
     private final Map<Long, Long> lastSeen = new TreeMap<>();
     private long lastValue;
@@ -165,7 +164,7 @@ final class RegisterWorkload {
     ///
     /// @return number of registers whose history was too complex to decide
     int check() {
-        TreeMap<Long, List<RegisterOperation>> open = new TreeMap<>();
+        TreeMap<Long, List<Operation>> open = new TreeMap<>();
         requests.forEachOpen(request -> {
             if (request instanceof RegisterRequest mine && mine.level == null) {
                 open.computeIfAbsent(mine.register, _ -> new ArrayList<>()).add(mine.unanswered());
@@ -173,8 +172,8 @@ final class RegisterWorkload {
         });
         int undecided = 0;
         LinearizabilityChecker checker = new LinearizabilityChecker(STEPS_MAX);
-        for (Map.Entry<Long, List<RegisterOperation>> answered : histories.entrySet()) {
-            List<RegisterOperation> history = new ArrayList<>(answered.getValue());
+        for (Map.Entry<Long, List<Operation>> answered : histories.entrySet()) {
+            List<Operation> history = new ArrayList<>(answered.getValue());
             history.addAll(open.getOrDefault(answered.getKey(), List.of()));
             switch (checker.check(history)) {
                 case LINEARIZABLE -> {}
@@ -202,7 +201,7 @@ final class RegisterWorkload {
         return proposed.computeIfAbsent(register, _ -> new TreeSet<>());
     }
 
-    private List<RegisterOperation> history(long register) {
+    private List<Operation> history(long register) {
         return histories.computeIfAbsent(register, _ -> new ArrayList<>());
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.history.LinearizabilityChecker.Verdict;
-import dev.quorate.sim.history.RegisterOperation.Kind;
+import dev.quorate.sim.history.Operation.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,14 +47,14 @@ class LinearizabilityCheckerTest {
 
     @Test
     void anUnansweredWriteMayTakeEffectMuchLater() {
-        RegisterOperation lost = new RegisterOperation(Kind.WRITE, 7, 0, 0, 0, NEVER);
+        Operation lost = new Operation(Kind.WRITE, 7, 0, 0, 0, NEVER);
         assertThat(checker.check(List.of(lost, read(0, 10, 20), read(7, 500, 510))))
                 .isEqualTo(Verdict.LINEARIZABLE);
     }
 
     @Test
     void anUnansweredWriteMayNotTakeEffectTwice() {
-        RegisterOperation lost = new RegisterOperation(Kind.WRITE, 7, 0, 0, 0, NEVER);
+        Operation lost = new Operation(Kind.WRITE, 7, 0, 0, 0, NEVER);
         assertThat(
                         checker.check(
                                 List.of(
@@ -74,14 +74,14 @@ class LinearizabilityCheckerTest {
 
     @Test
     void twoCompareAndSetsFromTheSameValueMayNotBothSucceed() {
-        RegisterOperation first = new RegisterOperation(Kind.COMPARE_AND_SET, 1, 0, 0, 0, 100);
-        RegisterOperation second = new RegisterOperation(Kind.COMPARE_AND_SET, 2, 0, 0, 0, 100);
+        Operation first = new Operation(Kind.COMPARE_AND_SET, 1, 0, 0, 0, 100);
+        Operation second = new Operation(Kind.COMPARE_AND_SET, 2, 0, 0, 0, 100);
         assertThat(checker.check(List.of(first, second))).isEqualTo(Verdict.VIOLATED);
     }
 
     @Test
     void aFailedCompareAndSetChangesNothing() {
-        RegisterOperation failed = new RegisterOperation(Kind.COMPARE_AND_SET, 2, 9, 1, 20, 30);
+        Operation failed = new Operation(Kind.COMPARE_AND_SET, 2, 9, 1, 20, 30);
         assertThat(checker.check(List.of(write(1, 0, 0, 10), failed, read(1, 40, 50))))
                 .isEqualTo(Verdict.LINEARIZABLE);
     }
@@ -89,7 +89,7 @@ class LinearizabilityCheckerTest {
     @Test
     void agreesWithTryingAllOrders() {
         for (long seed = 1; seed <= 3_000; seed++) {
-            List<RegisterOperation> history = anyHistory(new Prng(seed));
+            List<Operation> history = anyHistory(new Prng(seed));
             assertThat(checker.check(history) == Verdict.LINEARIZABLE)
                     .as("seed %d: %s", seed, history)
                     .isEqualTo(anyOrderExplains(history, 0));
@@ -102,8 +102,8 @@ class LinearizabilityCheckerTest {
                 .isEqualTo(Verdict.UNDECIDED);
     }
 
-    private static List<RegisterOperation> anyHistory(Prng random) {
-        List<RegisterOperation> history = new ArrayList<>();
+    private static List<Operation> anyHistory(Prng random) {
+        List<Operation> history = new ArrayList<>();
         int count = 1 + random.nextInt(5);
         for (int i = 1; i <= count; i++) {
             long call = random.nextInt(20);
@@ -113,7 +113,7 @@ class LinearizabilityCheckerTest {
                 continue;
             }
             history.add(
-                    new RegisterOperation(
+                    new Operation(
                             kind,
                             i,
                             random.nextInt(count + 1),
@@ -126,15 +126,15 @@ class LinearizabilityCheckerTest {
 
     /// Searches all orders that respect time for one that explains every answer. Unanswered
     /// operations may be left out.
-    private static boolean anyOrderExplains(List<RegisterOperation> rest, long value) {
-        if (rest.stream().noneMatch(RegisterOperation::isAnswered)) {
+    private static boolean anyOrderExplains(List<Operation> rest, long value) {
+        if (rest.stream().noneMatch(Operation::isAnswered)) {
             return true;
         }
-        for (RegisterOperation next : rest) {
+        for (Operation next : rest) {
             boolean mayBeNext =
                     rest.stream().noneMatch(other -> other.returnNanos() < next.callNanos());
             if (mayBeNext && next.fits(value)) {
-                List<RegisterOperation> without = new ArrayList<>(rest);
+                List<Operation> without = new ArrayList<>(rest);
                 without.remove(next);
                 if (anyOrderExplains(without, next.after(value))) {
                     return true;
@@ -144,11 +144,11 @@ class LinearizabilityCheckerTest {
         return false;
     }
 
-    private static RegisterOperation write(long value, long before, long call, long end) {
-        return new RegisterOperation(Kind.WRITE, value, 0, before, call, end);
+    private static Operation write(long value, long before, long call, long end) {
+        return new Operation(Kind.WRITE, value, 0, before, call, end);
     }
 
-    private static RegisterOperation read(long value, long call, long end) {
-        return new RegisterOperation(Kind.READ, 0, 0, value, call, end);
+    private static Operation read(long value, long call, long end) {
+        return new Operation(Kind.READ, 0, 0, value, call, end);
     }
 }

@@ -12,7 +12,7 @@ import dev.quorate.types.VShardSet;
 /// @param <V> the views; for a machine without views, the machine or a [GroupState]
 /// @param <Q> requests
 /// @param <P> results
-public non-sealed interface Operation<V, Q, P> extends QueryFunction<Q, P> {
+public non-sealed interface GatherOperation<V, Q, P> extends QueryFunction<Q, P> {
     /// The class or interface of what it reads.
     Class<V> viewType();
 
@@ -29,18 +29,18 @@ public non-sealed interface Operation<V, Q, P> extends QueryFunction<Q, P> {
 
     /// The body of [#run].
     interface Reader<V, Q, P> {
-        /// See [Operation#run].
+        /// See [GatherOperation#run].
         P run(V view, VShardSet vshards, Q request, Budget budget);
     }
 
     /// The body of [#combine].
     interface Combiner<Q, P> {
-        /// See [Operation#combine].
+        /// See [GatherOperation#combine].
         P combine(Q request, P left, P right);
     }
 
     /// Version 1 of an operation, from its parts.
-    static <V, Q, P> Operation<V, Q, P> of(
+    static <V, Q, P> GatherOperation<V, Q, P> of(
             String name,
             Class<V> viewType,
             Codec<Q> requests,

@@ -8,7 +8,7 @@ package dev.quorate.sim.history;
 /// @param callNanos simulated time of the request
 /// @param returnNanos simulated time of the answer; [Long#MAX_VALUE] if there was none: the
 ///   operation may take effect at any later time, or never
-public record RegisterOperation(
+public record Operation(
         Kind kind, long argument, long expected, long observed, long callNanos, long returnNanos) {
     /// What an operation does.
     public enum Kind {

@@ -105,7 +105,8 @@ final class ViewedListMachine extends SlotListMachine implements Viewable<Viewed
     private final class SnapshotView extends View implements MaskedReader {
         @Override
         public Bytes read(Bytes query, SlotSet mask) {
-            throw new UnsupportedOperationException("the clients use queries only");
+            throw new UnsupportedOperationException(
+                    "this scenario reads snapshots through Queries, never through MaskedReader");
         }
     }
 }

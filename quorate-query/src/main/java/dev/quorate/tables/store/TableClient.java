@@ -138,7 +138,8 @@ public final class TableClient {
                         part -> new TableChange.Delete(table.name(), part)));
     }
 
-    /// Makes every vShard refuse rows whose integer column is below a value, for ever.
+    /// Sets a lower bound for an integer column: later writes of rows below it are refused. The
+    /// bound can only be raised.
     public void refuseBelow(Table table, String column, long least) {
         sendToAll(table, column, least, floor -> List.of(floor));
     }

@@ -29,6 +29,13 @@ final class LogReplication {
 
     private void replicate(Moment now, Leader leader, Progress follower, Effects out) {
         int messageBytes = config.limits().messageBytes();
+        if (follower.takePoll()) {
+            if (follower.firstInFlight() <= log.compacted().index()) {
+                follower.needsSnapshot();
+            } else {
+                append(leader, follower, follower.lastInFlight(), List.of(), out);
+            }
+        }
         while (follower.maySend(log.lastIndex())) {
             long next = follower.nextIndex();
             if (next <= log.compacted().index()) {
@@ -71,6 +78,12 @@ final class LogReplication {
         for (Entry entry : entries) {
             bytes += entry.sizeBytes();
         }
+        append(leader, follower, previous, entries, out);
+        follower.sent(previous + entries.size(), bytes, now.nanos());
+    }
+
+    private void append(
+            Leader leader, Progress follower, long previous, List<Entry> entries, Effects out) {
         out.emit(
                 new Send(
                         follower.peer(),
@@ -81,7 +94,6 @@ final class LogReplication {
                                 replica.commitIndex(),
                                 leader.lease().round(),
                                 replica.compactableIndex())));
-        follower.sent(previous + entries.size(), bytes, now.nanos());
     }
 
     // ---- snapshots -----------------------------------------------------------------------------

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// pipelined within a window of messages and bytes. Without probing, repeated and reordered
 /// rejections would multiply requests without limit. A follower that needs compacted entries
 /// receives none until it has installed a *snapshot*.
+///
+/// Entries are sent again only after a rejection. A follower that is late gets a *poll*: an empty
+/// append that follows the last one sent. Repeating the entries would slow it down further.
 final class Progress {
     private final Member peer;
     private final RaftConfig.Limits limits;
@@ -29,6 +32,9 @@ final class Progress {
     private long lostIndex;
     private Mode mode = Mode.PROBE;
     private boolean probeSent;
+    private long probeEnd;
+    private boolean isPollDue;
+    private boolean isProbePolled;
     private boolean readingLog;
 
     private final long[] sentUpTo;
@@ -166,6 +172,8 @@ final class Progress {
     void sent(long lastIndex, int bytes, long nowNanos) {
         if (mode == Mode.PROBE) {
             probeSent = true;
+            probeEnd = lastIndex;
+            isProbePolled = false;
             return;
         }
         if (inflight == 0) {
@@ -243,7 +251,8 @@ final class Progress {
     /// Whether a rejection answers the latest append, and not an earlier one.
     boolean concerns(long rejectedIndex) {
         return switch (mode) {
-            case PROBE -> rejectedIndex == nextIndex - 1;
+            case PROBE ->
+                    rejectedIndex == nextIndex - 1 || (isProbePolled && rejectedIndex == probeEnd);
             case REPLICATE -> rejectedIndex > matchIndex;
             case SNAPSHOT -> false;
         };
@@ -251,9 +260,10 @@ final class Progress {
 
     /// Continues with a probe from `next`.
     void probeFrom(long next) {
+        // the rejection of a poll may name an index within the probe
+        nextIndex = Math.max(matchIndex + 1, Math.min(next, nextIndex));
         mode = Mode.PROBE;
         probeSent = false;
-        nextIndex = Math.max(matchIndex + 1, next);
         inflight = 0;
         inflightBytes = 0;
     }
@@ -311,13 +321,31 @@ final class Progress {
         return caughtUpBeats >= CAUGHT_UP_BEATS;
     }
 
-    /// Called at every heartbeat: allows the probe to be repeated, and probes again if there was no
-    /// progress for `limitNanos`, because the appends or their answers were lost.
+    /// Called at every heartbeat: asks for a poll if the probe is unanswered, or if there was no
+    /// progress for `limitNanos`. The appends or their answers may have been lost.
     void tick(long nowNanos, long limitNanos) {
-        probeSent = false;
-        if (inflight > 0 && nowNanos - progressedNanos > limitNanos) {
-            probeFrom(matchIndex + 1);
-        }
+        isPollDue =
+                mode == Mode.PROBE
+                        ? probeSent
+                        : inflight > 0 && nowNanos - progressedNanos > limitNanos;
+    }
+
+    /// Whether to send a poll now; true once for each [#tick] that asked for one.
+    boolean takePoll() {
+        boolean isDue = isPollDue && !hasLost() && (mode == Mode.PROBE ? probeSent : inflight > 0);
+        isPollDue = false;
+        isProbePolled |= isDue;
+        return isDue;
+    }
+
+    /// Index of the first entry that was sent, and is not acknowledged.
+    long firstInFlight() {
+        return mode == Mode.PROBE ? nextIndex : matchIndex + 1;
+    }
+
+    /// Index at which the last append has ended.
+    long lastInFlight() {
+        return mode == Mode.PROBE ? probeEnd : nextIndex - 1;
     }
 
     /// Records whether entries for the follower are being read from disk.

@@ -16,6 +16,7 @@ import dev.quorate.raft.RaftMessage.AppendRejected;
 import dev.quorate.raft.RaftMessage.AppendRequest;
 import dev.quorate.raft.Restored.TermStart;
 import dev.quorate.types.LogPosition;
+import dev.quorate.types.Member;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -307,26 +308,64 @@ class RaftReplicationTest {
     }
 
     @Test
-    void lostAppendsAreSentAgain() {
+    void aSlowFollowerGetsNoEntryTwice() {
         // given an append without an answer
         RaftDriver leader = RaftDriver.fresh().elect();
         leader.propose("a");
 
-        // when only heartbeats are answered for half a second
-        List<RaftMessage> sent = new java.util.ArrayList<>();
-        for (int beats = 0; beats < 8; beats++) {
-            leader.timeout();
-            sent.addAll(leader.sentTo(N2));
-            leader.receive(N2, new RaftMessage.HeartbeatReply(1, 0));
-            sent.addAll(leader.sentTo(N2));
-        }
+        // when only heartbeats are answered for a second
+        List<AppendRequest> sent = appendsDuringHeartbeats(leader, N2);
+
+        // then it is only asked whether it has the entry
+        assertThat(sent).isNotEmpty().allMatch(append -> append.entries().isEmpty());
+        assertThat(sent).allMatch(append -> append.previous().index() == 2);
+    }
+
+    @Test
+    void lostAppendsAreSentAgain() {
+        // given a poll for an append that was lost
+        RaftDriver leader = RaftDriver.fresh().elect();
+        leader.propose("a");
+        var _ = appendsDuringHeartbeats(leader, N2);
+
+        // when the follower rejects it
+        leader.receive(N2, new AppendRejected(1, 2, 1, 1, 0));
 
         // then
-        assertThat(sent)
-                .anyMatch(message ->
-                        message instanceof AppendRequest append
-                                && append.previous().index() == 1
-                                && append.entries().size() == 1);
+        AppendRequest again = (AppendRequest) leader.sentTo(N2).getFirst();
+        assertThat(again.previous().index()).isEqualTo(1);
+        assertThat(again.entries()).hasSize(1);
+    }
+
+    @Test
+    void aProbeIsRepeatedOnlyAfterARejection() {
+        // given a probe of three entries
+        RaftDriver leader = RaftDriver.fresh().elect();
+        leader.propose("a").propose("b").persistAll();
+        leader.receive(N3, new AppendRejected(1, 0, 0, 0, 0));
+
+        // when it is not answered, then polls follow
+        assertThat(appendsDuringHeartbeats(leader, N3))
+                .isNotEmpty()
+                .allMatch(append -> append.entries().isEmpty() && append.previous().index() == 3);
+
+        // when two of them are rejected, then the probe is sent once more
+        leader.receive(N3, new AppendRejected(1, 3, 0, 0, 0));
+        assertThat(((AppendRequest) leader.sentTo(N3).getFirst()).entries()).hasSize(3);
+        leader.receive(N3, new AppendRejected(1, 3, 0, 0, 0));
+        assertThat(leader.sentTo(N3)).isEmpty();
+    }
+
+    private static List<AppendRequest> appendsDuringHeartbeats(RaftDriver leader, Member to) {
+        List<RaftMessage> sent = new ArrayList<>();
+        for (int beats = 0; beats < 10; beats++) {
+            sent.addAll(leader.timeout().sentTo(to));
+            sent.addAll(leader.receive(N2, new RaftMessage.HeartbeatReply(1, 0)).sentTo(to));
+        }
+        return sent.stream()
+                .filter(AppendRequest.class::isInstance)
+                .map(AppendRequest.class::cast)
+                .toList();
     }
 
     @Test

@@ -56,12 +56,15 @@ final class KeyspaceCommands {
     }
 
     Plan planSize() {
-        return new Plan.Exclusive(
-                route.hasQueries() ? this::countOwned : this::size, ANSWER_BYTES, true);
+        return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
     }
 
-    /// Counts each vShard once, in the group that owns it.
-    private CompletableFuture<Reply> countOwned() {
+    /// Counts the stored keys, also expired ones. Each vShard counts once, unless a node is older
+    /// than queries. The future never fails.
+    CompletableFuture<Reply> size() {
+        if (!route.hasQueries()) {
+            return joined(sizes(scope.get().groups()), new Reply.Int(0), KeyspaceCommands::plus);
+        }
         VShardSet vshards = scope.get().groups().stream().reduce(VShardSet.NONE, VShardSet::union);
         return vshards.isEmpty()
                 ? CompletableFuture.completedFuture(new Reply.Int(0))
@@ -246,12 +249,6 @@ final class KeyspaceCommands {
                                         refusal.cause(),
                                         "UNKNOWN only some keys were removed: " + refusal.text())
                                 : end);
-    }
-
-    /// Counts stored keys cheaply: also expired ones, and both copies of a moving vShard. The
-    /// future never fails.
-    CompletableFuture<Reply> size() {
-        return joined(sizes(scope.get().groups()), new Reply.Int(0), KeyspaceCommands::plus);
     }
 
     private List<CompletableFuture<Reply>> sizes(List<VShardSet> groups) {

@@ -12,6 +12,7 @@ import java.util.List;
 /// @param openViews views that queries of any coordinator hold here
 /// @param spillBytes size of the spill files now
 /// @param spilledBytes all that was written to them
+/// @param resultBytes results of gathers and rounds that it has received as a coordinator
 public record QueryStatus(
         int running,
         long started,
@@ -22,7 +23,8 @@ public record QueryStatus(
         long openViews,
         long memoryBytes,
         long spillBytes,
-        long spilledBytes) {
+        long spilledBytes,
+        long resultBytes) {
     /// A query in progress.
     ///
     /// @param name of its function; `job` or `stream` for several

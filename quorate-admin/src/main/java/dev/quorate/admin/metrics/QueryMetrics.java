@@ -45,7 +45,11 @@ final class QueryMetrics {
                     Metric.counter(
                             "quorate_query_spilled_bytes_total",
                             "Bytes that queries have written to spill files.",
-                            from -> from.queries().spilledBytes()));
+                            from -> from.queries().spilledBytes()),
+                    Metric.counter(
+                            "quorate_query_result_bytes_total",
+                            "Bytes of results that this node has received for its queries.",
+                            from -> from.queries().resultBytes()));
 
     private QueryMetrics() {}
 }

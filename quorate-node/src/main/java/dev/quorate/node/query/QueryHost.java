@@ -57,7 +57,8 @@ public final class QueryHost {
         FAILURE,
         RETRY,
         HEDGE,
-        RESTART
+        RESTART,
+        RESULT_BYTE
     }
 
     /// Creates the host of a node that has started.
@@ -183,7 +184,8 @@ public final class QueryHost {
                 openViews.get(),
                 resources.memoryBytes(),
                 resources.spillBytes(),
-                resources.spilledBytes());
+                resources.spilledBytes(),
+                countOf(Event.RESULT_BYTE));
     }
 
     /// The newest view of the cluster.

@@ -176,8 +176,12 @@ public final class RunningQuery implements AutoCloseable {
                         node,
                         request(work),
                         silenceNanos,
-                        (execution, reply) ->
-                                listener.accept(new Answer(node, call[0], execution, reply)));
+                        (execution, reply) -> {
+                            if (reply instanceof QueryReply.Result result) {
+                                host.count(QueryHost.Event.RESULT_BYTE, result.value().length());
+                            }
+                            listener.accept(new Answer(node, call[0], execution, reply));
+                        });
         calls.add(call[0]);
         return call[0];
     }

@@ -43,7 +43,8 @@ public final class QueryBench implements Callable<Integer> {
         HEDGING,
         SEARCH,
         GRAPH,
-        TPCH
+        TPCH,
+        BYTES
     }
 
     @Spec private @Nullable CommandSpec spec;
@@ -97,7 +98,7 @@ public final class QueryBench implements Callable<Integer> {
         List<RatioLine> lines = new ArrayList<>();
         boolean hasFailed = false;
         try (ScratchDirectory directory = new ScratchDirectory();
-                TableCluster cluster = new TableCluster(directory.path())) {
+                TableCluster cluster = new TableCluster(directory.path(), TableCluster.GROUPS)) {
             for (BenchPart part :
                     only.isEmpty() ? EnumSet.allOf(BenchPart.class) : EnumSet.copyOf(only)) {
                 String name = part.name().toLowerCase(Locale.ROOT);
@@ -136,6 +137,7 @@ public final class QueryBench implements Callable<Integer> {
             case HEDGING -> GatherLatency.againstUnhedged(cluster, timing);
             case SEARCH -> SearchComparison.run(cluster, timing, rows / 20);
             case GRAPH -> PageRankComparison.run(cluster, timing, rows / 5);
+            case BYTES -> ResultSize.run(cluster, rows / 100);
             case TPCH -> TpchComparison.run(cluster, timing, rows / 20e6);
         };
     }

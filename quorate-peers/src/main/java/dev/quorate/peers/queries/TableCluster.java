@@ -8,7 +8,6 @@ import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.store.TableClient;
 import dev.quorate.tables.store.Tables;
-import dev.quorate.tables.store.WriteFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /// Three Quorate nodes with tables and default settings. Node 1 runs in this process, and
 /// coordinates all queries.
@@ -28,8 +25,6 @@ final class TableCluster implements AutoCloseable {
     static final int GROUPS = 16;
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
-    private static final int LOAD_ROWS = 50_000;
-    private static final int LOAD_ATTEMPTS = 3;
 
     private final Path directory;
     private final ChildJvms children;
@@ -37,7 +32,7 @@ final class TableCluster implements AutoCloseable {
     private final TableClient client;
     private final Map<Integer, SalesTable> sales = new HashMap<>();
 
-    TableCluster(Path directory) throws IOException {
+    TableCluster(Path directory, int groups) throws IOException {
         this.directory = directory;
         List<Founders.Founder> founders = new ArrayList<>();
         for (String address : ChildJvms.freeAddresses(NODES)) {
@@ -49,7 +44,7 @@ final class TableCluster implements AutoCloseable {
                             "",
                             Map.of()));
         }
-        Founders.prepare(new Founders.Plan(founders, GROUPS, NODES, directory.resolve("ca")));
+        Founders.prepare(new Founders.Plan(founders, groups, NODES, directory.resolve("ca")));
         children = new ChildJvms(directory.resolve("quorate"));
         try {
             for (Founders.Founder founder : founders.subList(1, NODES)) {
@@ -112,23 +107,8 @@ final class TableCluster implements AutoCloseable {
         return children.cpuNanos();
     }
 
-    /// Writes rows in parts that a slow machine applies within the client's deadline.
     void load(Table table, Stream<Row> rows) {
-        rows.gather(Gatherers.windowFixed(LOAD_ROWS)).forEach(part -> put(table, part));
-    }
-
-    /// Retries a part that timed out; writing the same rows again does no harm.
-    private void put(Table table, List<Row> part) {
-        for (int attempt = 1; attempt < LOAD_ATTEMPTS; attempt++) {
-            try {
-                client.put(table, part);
-                return;
-            } catch (WriteFailed failure) {
-                LoggerFactory.getLogger(TableCluster.class)
-                        .error("Retrying the load of {}: {}", table.name(), failure.getMessage());
-            }
-        }
-        client.put(table, part);
+        client.load(table, rows.iterator(), _ -> {});
     }
 
     /// The table with this many rows, which is loaded on first use.

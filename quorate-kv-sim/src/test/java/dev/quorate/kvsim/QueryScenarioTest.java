@@ -56,6 +56,7 @@ class QueryScenarioTest {
                         "call",
                         "at least",
                         "spilled",
+                        "restart",
                         "failure");
     }
 }

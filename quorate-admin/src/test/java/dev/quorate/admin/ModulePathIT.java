@@ -16,10 +16,12 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packaged jar and its dependencies, as an application gets them.
+@Tag("full")
 class ModulePathIT {
     private static final Path JAR = Path.of(System.getProperty("quorate.jar"));
     private static final Path LIBRARIES = JAR.resolveSibling("lib");

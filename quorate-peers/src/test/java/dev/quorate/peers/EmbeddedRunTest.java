@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("full")
 class EmbeddedRunTest {
     @TempDir Path directory;
 
@@ -26,7 +27,6 @@ class EmbeddedRunTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"ETCD", "IGNITE"})
-    @Tag("full")
     void everySystemAcknowledgesWrites(EmbeddedRun.Kind kind) throws Exception {
         int groups = kind.hasOneGroup() ? 1 : 2;
         try (PeerSystem system = kind.start(new Setup(directory, groups))) {

@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Seeds that once failed, from `regressions.txt`, with a description of each failure.
+@Tag("full")
 class RegressionSeedsTest {
     @TestFactory
     Stream<DynamicTest> seedsThatOnceFailed() throws IOException {

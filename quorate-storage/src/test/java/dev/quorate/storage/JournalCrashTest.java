@@ -8,10 +8,12 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Random journals with crashes at any operation, compared with a model: committed records exist,
 /// and of the uncommitted ones a prefix may exist.
+@Tag("full")
 class JournalCrashTest {
     private static final int RESTARTS = 12;
 

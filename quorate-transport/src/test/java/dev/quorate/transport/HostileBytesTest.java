@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Invalid bytes may end their connection, but must not affect the node and its other links.
+@Tag("full")
 class HostileBytesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -23,10 +23,12 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Refused connections and the reported reasons. The link between nodes 1 and 3 must not be
 /// affected.
+@Tag("full")
 class RefusalTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

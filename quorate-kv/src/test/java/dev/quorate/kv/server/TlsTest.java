@@ -24,10 +24,12 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Encrypted connections of Redis clients.
+@Tag("full")
 class TlsTest {
     private static final char[] PASSWORD = "changeit".toCharArray();
 

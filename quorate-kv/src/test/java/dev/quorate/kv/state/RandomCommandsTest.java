@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every command has an answer for any arguments, and replicas stay equal: an exception would halt
 /// the group on all replicas, also after a restart.
+@Tag("full")
 class RandomCommandsTest {
     private static final int VALUE_BYTES_MAX = 1 << 16;
     private static final int SLOT = KeySlot.of(Bytes.utf8("{t}").toByteArray());

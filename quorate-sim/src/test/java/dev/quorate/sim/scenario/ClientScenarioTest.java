@@ -17,11 +17,13 @@ import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.Simulation;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What clients can rely on (rules R10, R20): no write is lost or applied twice, and the cluster
 /// makes progress.
+@Tag("full")
 class ClientScenarioTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})

@@ -19,11 +19,13 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What must be durable, and when (rules R1 to R5, R8, R25). Clients use lists only, because they
 /// show every lost or repeated write.
+@Tag("full")
 class DurabilityScenarioTest {
     private static final ClientProfile APPENDS = ClientProfile.ORDINARY.withListsOnly(0);
 

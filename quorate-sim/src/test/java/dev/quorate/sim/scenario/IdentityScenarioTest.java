@@ -14,11 +14,13 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Simulation;
 import dev.quorate.types.NodeId;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rules R6 and R7: a replica that was removed or has lost data never acts again.
+@Tag("full")
 class IdentityScenarioTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N2 = new NodeId(2);

@@ -16,11 +16,13 @@ import dev.quorate.sim.Violation.SafetyViolation;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rule R11: a lease never lasts longer than the promises of the followers behind it.
+@Tag("full")
 class LeaseScenarioTest {
     private static final ClientProfile LEASES = ClientProfile.ORDINARY.withReads(0.7, 1);
     private static final long BOUND_PPM = 50_000;

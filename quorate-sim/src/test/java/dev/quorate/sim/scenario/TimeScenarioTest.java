@@ -12,10 +12,12 @@ import dev.quorate.sim.ClientProfile;
 import dev.quorate.sim.Simulation;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rules R14 and R15: log time, and reads that depend on it.
+@Tag("full")
 class TimeScenarioTest {
     private static final Duration YEAR = Duration.ofDays(365);
 

@@ -20,9 +20,18 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
             throw new InvalidInput(
                     InvalidInput.Problem.WRONG_TYPE,
                     column,
-                    "this search needs a column for one of " + List.of(allowed));
+                    "this search needs a column that is declared with " + factoryOf(allowed[0]));
         }
         return new Selection(table, found, Expr.TRUE, List.of(Column.KEY));
+    }
+
+    private static String factoryOf(Column.Search search) {
+        return switch (search) {
+            case NONE -> "Column.of";
+            case WORDS, ENGLISH -> "Column.text or Column.englishText";
+            case EUCLIDEAN, COSINE, DOT_PRODUCT -> "Column.vector";
+            case BOXES -> "Column.shape";
+        };
     }
 
     Selection where(Expr condition) {

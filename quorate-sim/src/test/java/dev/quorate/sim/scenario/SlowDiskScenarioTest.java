@@ -31,9 +31,10 @@ class SlowDiskScenarioTest {
 
             // then another node leads and commits after a few sequential writes
             sim.runUntil(
-                    "another leader",
-                    () -> !sim.leader(G1).orElse(old).equals(old) && sim.isLed(G1),
-                    SECOND.plus(force.multipliedBy(8)));
+                    "another leader, perhaps after a split vote",
+                    () -> !sim.leader(G1).orElse(old).equals(old),
+                    SECOND.plus(force.multipliedBy(10)));
+            sim.runUntil("its first commit", () -> sim.isLed(G1), force.multipliedBy(3));
             progress(sim, 20);
             sim.settle();
         }

@@ -12,6 +12,7 @@ import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.TlsFiles;
 import dev.quorate.kv.client.UserStore;
 import dev.quorate.kv.engine.EngineFailure;
+import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
@@ -30,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -123,6 +125,11 @@ public final class RunningNode implements AutoCloseable {
                         .withUsers(UserStore.of(quorate.settings(), unconfirmed))
                         .withReads(config.doors().reads())
                         .withReadOnly(config.doors().readOnly())
+                        .withOrder(
+                                CommandOrder.valueOf(
+                                        config.text(SettingKey.REDIS_ORDER)
+                                                .toUpperCase(Locale.ROOT)))
+                        .withPassword(PasswordFile.read(config))
                         .withAnnounced(announced)
                         .withConnectionsMax(config.doors().redisClientsMax())
                         .withSlowLog(

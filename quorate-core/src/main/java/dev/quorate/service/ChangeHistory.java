@@ -58,6 +58,25 @@ public final class ChangeHistory {
         while (bytes > bytesMax && changes.get(head).index() < change.index()) {
             dropFirst();
         }
+        compact();
+    }
+
+    /// Drops the changes from before a log time, as far as more than so many bytes are kept.
+    public void dropBefore(long stampMicros, int keptBytes) {
+        while (bytes > keptBytes
+                && changes.get(head).stampMicros() < stampMicros
+                && changes.get(head).index() < changes.getLast().index()) {
+            dropFirst();
+        }
+        compact();
+    }
+
+    /// Index of the last change; 0 if there was none since the history began.
+    public long latest() {
+        return changes.isEmpty() ? 0 : changes.getLast().index();
+    }
+
+    private void compact() {
         if (head > changes.size() / 2) {
             changes.subList(0, head).clear();
             head = 0;

@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeEffect;
+import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.kv.state.DataRequests;
@@ -25,14 +26,14 @@ final class CrossSlotStore extends SimProgram {
     /// So small that lists of a few elements are staged.
     private static final int VALUE_BYTES = 256;
 
-    private static final int PIPELINE_MAX = 3;
-
     /// Each write with an unknown outcome multiplies the orders to search.
     private static final int UNKNOWN_MAX = 4;
 
     final SerialHistory history = new SerialHistory();
     private final CrossSlotMix mix;
     private final StoreMachine.Sizes sizes;
+    private final CommandOrder order;
+    private final int pipelineMax;
     private final boolean isCalm;
     private final List<Caller> callers = new ArrayList<>();
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
@@ -41,6 +42,9 @@ final class CrossSlotStore extends SimProgram {
     CrossSlotStore(SimCluster cluster, boolean isCalm) {
         super(cluster);
         this.isCalm = isCalm;
+        order = random.chance(0.75) ? CommandOrder.CONNECTION : CommandOrder.VSHARD;
+        // commands without an order multiply the orders to search
+        pipelineMax = order == CommandOrder.CONNECTION ? 6 : 3;
         mix = new CrossSlotMix(random);
         sizes =
                 new StoreMachine.Sizes(
@@ -70,10 +74,10 @@ final class CrossSlotStore extends SimProgram {
             if (watch == null && random.chance(0.2)) {
                 calls.add(mix.watch());
             }
-            for (int left = 1 + random.nextInt(PIPELINE_MAX); left > 0; left--) {
+            for (int left = 1 + random.nextInt(pipelineMax); left > 0; left--) {
                 calls.add(unknown >= UNKNOWN_MAX || random.chance(0.3) ? mix.read() : mix.write());
             }
-            send(calls.stream().limit(PIPELINE_MAX - pending.size()).toList());
+            send(calls.stream().limit(pipelineMax - pending.size()).toList());
         }
 
         void send(List<RedisCall> calls) {
@@ -88,7 +92,8 @@ final class CrossSlotStore extends SimProgram {
                                                 RespChannel.listener(
                                                         any.node,
                                                         ListenerRole.PLAIN,
-                                                        VALUE_BYTES)));
+                                                        VALUE_BYTES,
+                                                        order)));
             }
             if (channel != null && !calls.isEmpty()) {
                 calls.forEach(this::begin);
@@ -100,8 +105,9 @@ final class CrossSlotStore extends SimProgram {
         private void begin(RedisCall call) {
             Operation next = history.begin(call, CrossSlotMix.keysOf(call));
             for (Operation earlier : pending) {
-                if (!(earlier.isRead() && next.isRead())
-                        && !Collections.disjoint(earlier.keys, next.keys)) {
+                if (order == CommandOrder.CONNECTION
+                        || (!(earlier.isRead() && next.isRead())
+                                && !Collections.disjoint(earlier.keys, next.keys))) {
                     next.after.add(earlier);
                 }
             }

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.Cluster;
@@ -39,17 +40,19 @@ final class RespChannel {
         listener.serve(channel, ADDRESS, ADDRESS);
     }
 
-    /// A listener of a node.
+    /// A listener of a node, which sends each write of one slot as a log entry.
     static ClientInitializer listener(Cluster node, ListenerRole role) {
-        return listener(node, role, Limits.VALUE_BYTES_MAX);
+        return listener(node, role, Limits.VALUE_BYTES_MAX, CommandOrder.VSHARD);
     }
 
-    /// The same with smaller values.
-    static ClientInitializer listener(Cluster node, ListenerRole role, int valueBytesMax) {
+    /// The same with smaller values, and any order.
+    static ClientInitializer listener(
+            Cluster node, ListenerRole role, int valueBytesMax, CommandOrder order) {
         KvServerOptions.Listener port = new KvServerOptions.Listener(role, "node", 1);
         KvServerOptions options =
                 KvServerOptions.of(port)
                         .withBytesMax(Limits.REQUEST_BYTES_MAX, valueBytesMax)
+                        .withOrder(order)
                         .withClientBytesMax(1L << 40);
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, new ClientRegistry(node, options), port);

@@ -23,6 +23,7 @@ import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -316,6 +317,29 @@ public final class Queries {
         }
     }
 
+    /// Runs an operation on several nodes at once.
+    ///
+    /// @return the results of those on which it has succeeded within the deadline
+    public <Q, P> Map<NodeId, P> callEach(
+            Collection<NodeId> nodes, NodeOperation<Q, P> operation, Q request) {
+        Map<NodeId, P> results = new TreeMap<>();
+        try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
+            var work = new QueryRequest.OnNode(query.named(operation, request));
+            Map<NodeId, CompletableFuture<RunningQuery.Answer>> calls = new TreeMap<>();
+            nodes.forEach(node -> calls.put(node, query.call(node, work)));
+            calls.forEach((node, call) -> {
+                try {
+                    results.put(node, resultOf(query.await(call), operation));
+                } catch (QueryFailure _) {
+                    // the caller sees which nodes are missing
+                }
+            });
+        } catch (QueryFailure failure) {
+            throw rejected(failure);
+        }
+        return results;
+    }
+
     private static <P> P resultOf(RunningQuery.Answer answer, QueryFunction<?, P> function) {
         return function.results().decode(((QueryReply.Result) answer.reply()).value());
     }
@@ -493,28 +517,11 @@ public final class Queries {
 
     private <P> List<P> callAllNodes(
             NodeOperation<Long, P> operation, long request, List<NodeId> unanswered) {
-        List<P> results = new ArrayList<>();
-        try (RunningQuery query = begin(operation.name(), deadlineNanos(Duration.ofSeconds(1)))) {
-            Map<NodeId, CompletableFuture<RunningQuery.Answer>> calls = new TreeMap<>();
-            host.view()
-                    .nodes()
-                    .forEach(node ->
-                            calls.put(
-                                    node.id(),
-                                    query.call(
-                                            node.id(),
-                                            new QueryRequest.OnNode(
-                                                    query.named(operation, request)))));
-            calls.forEach((node, call) -> {
-                try {
-                    results.add(resultOf(query.await(call), operation));
-                } catch (QueryFailure _) {
-                    unanswered.add(node);
-                }
-            });
-        } catch (QueryFailure failure) {
-            throw rejected(failure);
-        }
-        return results;
+        List<NodeId> nodes = host.view().nodes().stream().map(ClusterView.Node::id).toList();
+        Map<NodeId, P> results =
+                (options.deadline == null ? within(Duration.ofSeconds(1)) : this)
+                        .callEach(nodes, operation, request);
+        nodes.stream().filter(node -> !results.containsKey(node)).forEach(unanswered::add);
+        return List.copyOf(results.values());
     }
 }

@@ -31,7 +31,7 @@ public final class ClientRegistry {
     /// Creates the registry of a server without clients.
     public ClientRegistry(Cluster cluster, KvServerOptions options) {
         this.pubSub = new PubSub(cluster);
-        this.users = new Users(options.users(), this::disconnectUsers);
+        this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
         this.counters = new LiveCounters(memory);
         this.connectionsLimit = options.connectionsMax();

@@ -5,16 +5,20 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// State of a client connection that the client can set or query. Changed by its event loop only.
 public final class ClientSession {
-    private static final String VERSION = "7.4.0";
+    private static final String VERSION = "7.2.0";
     private static final int NAME_BYTES_MAX = 256;
 
     private final long id;
@@ -31,6 +35,9 @@ public final class ClientSession {
     private final QueuedTransaction transaction = new QueuedTransaction();
     private final Subscriber subscriber;
     private volatile Protocol protocol = Protocol.RESP2;
+    private volatile Database database = Database.FIRST;
+    private volatile @Nullable Predicate<Reply> blocked;
+    private UnaryOperator<Reply> replyMapping = UnaryOperator.identity();
     private boolean readOnly;
     private boolean repliesOff;
     private boolean skipsNext;
@@ -107,9 +114,50 @@ public final class ClientSession {
         readOnly = wanted;
     }
 
+    /// The selected database.
+    public Database database() {
+        return database;
+    }
+
+    public void select(Database wanted) {
+        database = wanted;
+    }
+
+    /// Changes the reply to the present request, before the mappings that were added earlier do.
+    public void mapReply(UnaryOperator<Reply> mapping) {
+        UnaryOperator<Reply> outer = replyMapping;
+        replyMapping = reply -> outer.apply(mapping.apply(reply));
+    }
+
+    /// Returns the mapping of the present request, and forgets it.
+    UnaryOperator<Reply> takeReplyMapping() {
+        UnaryOperator<Reply> taken = replyMapping;
+        replyMapping = UnaryOperator.identity();
+        return taken;
+    }
+
+    /// Sets what ends the command that waits for data, and returns whether it still waited; null
+    /// once it has ended. May be called by any thread.
+    public void blocked(@Nullable Predicate<Reply> ending) {
+        blocked = ending;
+    }
+
+    /// Whether a command waits for data. May be called by any thread.
+    public boolean isBlocked() {
+        return blocked != null;
+    }
+
+    /// Ends a command that waits for data, and returns whether there was one. May be called by any
+    /// thread.
+    public boolean unblock(Reply reply) {
+        Predicate<Reply> ending = blocked;
+        return ending != null && ending.test(reply);
+    }
+
     /// The next request begins.
     public void begin() {
         command = "";
+        replyMapping = UnaryOperator.identity();
         silent = repliesOff || skipsNext;
         skipsNext = false;
     }
@@ -175,6 +223,7 @@ public final class ClientSession {
     public Reply reset() {
         admit();
         protocol = Protocol.RESP2;
+        database = Database.FIRST;
         readOnly = false;
         repliesOff = false;
         silent = false;
@@ -284,13 +333,15 @@ public final class ClientSession {
     /// One line of `CLIENT LIST`. May be called by any thread.
     public String describe(long nowNanos) {
         long ageSeconds = ageSeconds(nowNanos);
-        return "id=%d addr=%s laddr=%s name=%s age=%d db=0 cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s"
+        return "id=%d addr=%s laddr=%s name=%s age=%d flags=%s db=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s"
                 .formatted(
                         id,
                         remote,
                         local,
                         name,
                         ageSeconds,
+                        isBlocked() ? "b" : subscriber.subscriptions() > 0 ? "P" : "N",
+                        database.number(),
                         lastCommand,
                         user,
                         protocol == Protocol.RESP3 ? 3 : 2,

@@ -1,7 +1,9 @@
 package dev.quorate.kv.client;
 
 import dev.quorate.api.ReadLevel;
+import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,8 @@ public final class KvServerOptions {
     private long clientBytesMax =
             Math.max(2L * Limits.ANSWER_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PART);
     private int threads = 2;
+    private CommandOrder order = CommandOrder.CONNECTION;
+    private Bytes password = Bytes.EMPTY;
     private Duration slowThreshold = Duration.ofMillis(100);
     private int slowLogLength = 128;
     private @Nullable TlsFiles tls;
@@ -132,6 +136,16 @@ public final class KvServerOptions {
         });
     }
 
+    /// Copy with another order of pipelined commands on the plain port.
+    public KvServerOptions withOrder(CommandOrder wanted) {
+        return with(copy -> copy.order = wanted);
+    }
+
+    /// Copy whose user `default` needs a password, until `ACL SETUSER` changes that user.
+    public KvServerOptions withPassword(Bytes secret) {
+        return with(copy -> copy.password = secret);
+    }
+
     /// Copy with another number of event loops.
     public KvServerOptions withThreads(int count) {
         check(count > 0, "threads", count);
@@ -228,6 +242,15 @@ public final class KvServerOptions {
         return slowLogLength;
     }
 
+    public CommandOrder order() {
+        return order;
+    }
+
+    /// The first password of the user `default`; empty for none.
+    public Bytes password() {
+        return password;
+    }
+
     public int threads() {
         return threads;
     }
@@ -269,6 +292,8 @@ public final class KvServerOptions {
         copy.stall = stall;
         copy.clientBytesMax = clientBytesMax;
         copy.threads = threads;
+        copy.order = order;
+        copy.password = password;
         copy.slowThreshold = slowThreshold;
         copy.slowLogLength = slowLogLength;
         copy.reads = reads;

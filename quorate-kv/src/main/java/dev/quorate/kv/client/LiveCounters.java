@@ -1,6 +1,7 @@
 package dev.quorate.kv.client;
 
 import dev.quorate.kv.command.Reply;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -12,6 +13,11 @@ public final class LiveCounters {
     public final LongAdder commands = new LongAdder();
     public final LongAdder writes = new LongAdder();
     public final LongAdder reads = new LongAdder();
+
+    /// Keys that `GET` and `MGET` have found.
+    public final LongAdder hits = new LongAdder();
+
+    public final LongAdder misses = new LongAdder();
     public final LongAdder bytesIn = new LongAdder();
     public final LongAdder bytesOut = new LongAdder();
     private final LongAdder errors = new LongAdder();
@@ -33,6 +39,16 @@ public final class LiveCounters {
             if (Reply.Unserved.Cause.UNKNOWN.explains(reply)) {
                 unknown.increment();
             }
+        }
+    }
+
+    /// Counts the values in a reply to `GET` or `MGET`.
+    public void looked(Reply reply) {
+        switch (reply) {
+            case Reply.Bulk _ -> hits.increment();
+            case Reply.Nil _ -> misses.increment();
+            case Reply.Sequence(List<Reply> values) -> values.forEach(this::looked);
+            default -> {}
         }
     }
 

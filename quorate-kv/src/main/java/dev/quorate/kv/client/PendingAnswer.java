@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A request whose answer is outstanding, with the memory reserved for it. Queued in the order of
@@ -20,6 +21,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     private final ClientMemory memory;
     private final Protocol protocol;
     private final String command;
+    private final UnaryOperator<Reply> mapping;
     private final boolean silent;
     private final long requestBytes;
     private final Scheduler scheduler;
@@ -47,6 +49,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         this.memory = memory;
         this.protocol = session.protocol();
         this.command = session.command();
+        this.mapping = session.takeReplyMapping();
         this.silent = session.isSilent();
         this.requestBytes = requestBytes;
         this.heldBytes = heldBytes;
@@ -135,7 +138,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
 
     /// Sets the answer and reduces the reservation to its size.
     public void answer(Reply known) {
-        reply = known;
+        reply = mapping.apply(known);
         tookNanos = ageNanos();
         long bytes = Reply.sizeBytes(known);
         memory.adjust(bytes - heldBytes);

@@ -9,6 +9,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. With keys of
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
@@ -44,18 +47,24 @@ public final class QueuedTransaction {
     private boolean isOpen;
     private boolean isAborted;
 
-    private record Queued(CommandSpec spec, List<Bytes> request, Step step) {}
+    /// The database at `MULTI`, to which the client returns unless it executes the transaction.
+    private Database before = Database.FIRST;
+
+    /// @param plan on a shard, or with a known reply
+    private record Queued(
+            CommandSpec spec, List<Bytes> request, Plan plan, UnaryOperator<Reply> mapping) {}
 
     public boolean isOpen() {
         return isOpen;
     }
 
     /// `MULTI`.
-    public Plan begin() throws RefusedException {
+    public Plan begin(ClientSession session) throws RefusedException {
         if (isOpen) {
             throw RefusedException.because("ERR MULTI calls can not be nested");
         }
         isOpen = true;
+        before = session.database();
         return new Plan.Answer(Reply.OK);
     }
 
@@ -67,21 +76,26 @@ public final class QueuedTransaction {
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
     public Plan add(
+            ClientSession session,
             CommandSpec spec,
             List<Bytes> request,
             Plan command,
             ShardRoute route,
             ClientMemory memory)
             throws RefusedException {
+        Queued queued = new Queued(spec, request, command, session.takeReplyMapping());
+        bytes += reserve(request, memory, bytes, BYTES_MAX, "the transaction");
+        if (!isAborted) {
+            steps.add(queued);
+        }
+        if (command instanceof Plan.Answer) {
+            return new Plan.Answer(QUEUED);
+        }
         Plan.OnShard one = onShard(command);
         boolean spansSlots = route.spansSlots();
         boolean hasKeys = spansSlots ? !spec.keys(request).isEmpty() : spec.hasKeys();
         if (!spansSlots && hasKeys && slot != NO_SLOT && slot != one.slot()) {
             throw crossSlot();
-        }
-        bytes += reserve(request, memory, bytes, BYTES_MAX, "the transaction");
-        if (!isAborted) {
-            steps.add(new Queued(spec, request, one.step()));
         }
         if (hasKeys) {
             slot = slot == NO_SLOT ? one.slot() : slot;
@@ -154,13 +168,24 @@ public final class QueuedTransaction {
         List<Queued> queued = List.copyOf(steps);
         end(memory);
         if (wasAborted) {
+            session.select(before);
             throw RefusedException.because(
                     "EXECABORT Transaction discarded because of previous errors.");
         }
         if (crosses && !route.spansSlots()) {
             throw crossSlot();
         }
+        session.mapReply(reply -> mapped(reply, queued));
         return planAllowed(session, users, rules, route, target, seen, queued);
+    }
+
+    private static Reply mapped(Reply executed, List<Queued> queued) {
+        return executed instanceof Reply.Sequence(List<Reply> replies)
+                ? new Reply.Sequence(
+                        IntStream.range(0, replies.size())
+                                .mapToObj(i -> queued.get(i).mapping().apply(replies.get(i)))
+                                .toList())
+                : executed;
     }
 
     /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
@@ -177,32 +202,36 @@ public final class QueuedTransaction {
 
         boolean spansSlots = route.spansSlots();
         List<Step> allowed = new ArrayList<>();
-        SortedMap<Integer, Reply> denied = new TreeMap<>();
+        SortedMap<Integer, Reply> known = new TreeMap<>();
         for (int i = 0; i < queued.size(); i++) {
             Queued call = queued.get(i);
             try {
                 users.check(session, call.spec(), call.request());
             } catch (RefusedException refused) {
-                denied.put(i, noLongerAllowed(refused));
+                known.put(i, noLongerAllowed(refused));
+                continue;
+            }
+            if (call.plan() instanceof Plan.Answer(Reply reply)) {
+                known.put(i, reply);
                 continue;
             }
             try {
                 if (spansSlots) {
                     rules.checkPatterns(call.spec(), call.request());
                 }
-                allowed.add(current(call.step(), target, rules));
+                allowed.add(current(onShard(call.plan()).step(), target, rules));
             } catch (RefusedException refused) {
-                denied.put(i, refused.reply());
+                known.put(i, refused.reply());
             }
         }
         if (allowed.isEmpty() && (seen.isEmpty() || route.version() < ClusterVersion.V4)) {
-            return new Plan.Answer(withErrors(Reply.list(), denied));
+            return new Plan.Answer(withKnown(Reply.list(), known));
         }
         Step all = new Step.Change(new KvWrite.Transaction(seen, allowed));
         Plan.OnShard write = spansSlots ? Plan.overAnySlots(target, all) : Plan.of(target, all);
-        return denied.isEmpty()
+        return known.isEmpty()
                 ? write
-                : new Plan.Split(List.of(write), replies -> withErrors(replies.getFirst(), denied));
+                : new Plan.Split(List.of(write), replies -> withKnown(replies.getFirst(), known));
     }
 
     private static Reply noLongerAllowed(RefusedException refused) throws RefusedException {
@@ -221,21 +250,22 @@ public final class QueuedTransaction {
                         + action);
     }
 
-    /// Inserts errors, by position, among the replies of the executed commands.
-    private static Reply withErrors(Reply executed, SortedMap<Integer, Reply> errors) {
+    /// Inserts replies, by position, among the replies of the executed commands.
+    private static Reply withKnown(Reply executed, SortedMap<Integer, Reply> known) {
         if (!(executed instanceof Reply.Sequence(List<Reply> replies))) {
             return executed;
         }
         List<Reply> all = new ArrayList<>(replies);
-        errors.forEach(all::add);
+        known.forEach(all::add);
         return new Reply.Sequence(all);
     }
 
     /// `DISCARD`.
-    public Plan discard(ClientMemory memory) throws RefusedException {
+    public Plan discard(ClientSession session, ClientMemory memory) throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR DISCARD without MULTI");
         }
+        session.select(before);
         end(memory);
         return new Plan.Answer(Reply.OK);
     }
@@ -286,9 +316,11 @@ public final class QueuedTransaction {
         return new Plan.Exclusive(() -> versions.add(keys, route), 64, true);
     }
 
-    /// `UNWATCH`.
+    /// `UNWATCH`. Within a transaction it comes too late to have an effect.
     public Plan unwatch(ClientMemory memory) {
-        end(memory);
+        if (!isOpen) {
+            end(memory);
+        }
         return new Plan.Answer(Reply.OK);
     }
 

@@ -35,6 +35,7 @@ public final class Users {
     private static final int ATTEMPTS_MAX = 1_000;
 
     private final UserStore store;
+    private final AccessRules unstoredDefault;
 
     /// Held during a change, which replaces all rules of a user. Changes of other nodes are noticed
     /// by the store; waiting saves the changes of this node from being repeated.
@@ -45,8 +46,13 @@ public final class Users {
     private volatile Map<String, String> stored = Map.of();
     private volatile String restored = "";
 
+    /// @param password of the user `default` while that is not stored; empty for none
     /// @param changed called after each change
-    Users(UserStore store, Runnable changed) {
+    Users(UserStore store, Bytes password, Runnable changed) {
+        unstoredDefault =
+                password.isEmpty()
+                        ? AccessRules.EVERYTHING
+                        : AccessRules.EVERYTHING.withPassword(password);
         this.store = store;
         store.listen(() -> {
             load();
@@ -60,7 +66,7 @@ public final class Users {
         Map<String, String> texts = store.users();
         if (users.isEmpty() || !texts.equals(stored)) {
             Map<String, AccessRules> loaded = new TreeMap<>();
-            loaded.put(DEFAULT, AccessRules.EVERYTHING);
+            loaded.put(DEFAULT, unstoredDefault);
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
             users = loaded;
             stored = Map.copyOf(texts);
@@ -94,9 +100,9 @@ public final class Users {
     }
 
     /// @param rules as they are stored; empty if there is no such user
-    private static AccessRules parsed(String name, String rules) {
+    private AccessRules parsed(String name, String rules) {
         if (rules.isEmpty()) {
-            return name.equals(DEFAULT) ? AccessRules.EVERYTHING : AccessRules.NOTHING;
+            return name.equals(DEFAULT) ? unstoredDefault : AccessRules.NOTHING;
         }
         try {
             return AccessRules.parse(rules);

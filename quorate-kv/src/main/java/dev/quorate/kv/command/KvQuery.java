@@ -1,5 +1,6 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.request.Database;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
@@ -40,10 +41,12 @@ public sealed interface KvQuery {
     record Size() implements KvQuery {}
 
     /// Like [Size], for those of the vShards that the group owns; from cluster version 4 on.
+    /// Answered by [DatabaseSizes].
     ///
     /// @param isAll whether they include all that the group has owned since the founding, so that
     ///   only the keys of vShards that have moved need to be visited
-    record Count(VShardSet vshards, boolean isAll) implements KvQuery {}
+    /// @param withExpiring whether to estimate the keys that expire
+    record Count(VShardSet vshards, boolean isAll, boolean withExpiring) implements KvQuery {}
 
     /// HGET, HMGET, HEXISTS, HSTRLEN.
     record Fields(Bytes key, List<Bytes> names, FieldForm form) implements KvQuery {
@@ -117,11 +120,18 @@ public sealed interface KvQuery {
     /// @param rowsMax number of keys to visit at most
     /// @param pattern a [Glob]; empty for all keys
     /// @param type name of a type; empty for all
-    record Page(VShardSet vshards, Bytes from, long mark, int rowsMax, Bytes pattern, Bytes type)
+    record Page(
+            VShardSet vshards,
+            Bytes from,
+            long mark,
+            int rowsMax,
+            Bytes pattern,
+            Bytes type,
+            Database database)
             implements KvQuery {}
 
     /// RANDOMKEY.
-    record Random(VShardSet vshards, long seed) implements KvQuery {}
+    record Random(VShardSet vshards, long seed, Database database) implements KvQuery {}
 
     /// The next changes of a key, also those from before a move; answered by a
     /// [dev.quorate.service.WatchReply]. Needs cluster version 4.
@@ -135,6 +145,10 @@ public sealed interface KvQuery {
 
     /// The messages after a log index, answered as [Changes] with the channels as keys.
     record Messages(long after) implements KvQuery {}
+
+    /// The log index of the last message in the group of a slot, once the slot is not locked; from
+    /// cluster version 4 on.
+    record LastMessage(int slot) implements KvQuery {}
 
     /// The events of keys after a log index, answered as [Changes]. The content is the names of the
     /// events, separated by commas.

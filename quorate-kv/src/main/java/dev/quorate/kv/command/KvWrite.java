@@ -1,8 +1,10 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Write to the key–value state. It is replicated through the log, so it contains everything that
 /// affects its result, including limits: replicas must not use their own configuration.
@@ -99,7 +101,14 @@ public sealed interface KvWrite {
     ///
     /// @param from position in the first vShard; empty for its start
     /// @param max number of keys to remove at most
-    record Clear(VShardSet vshards, Bytes from, int max) implements KvWrite {}
+    /// @param database null for all, as always before cluster version 4
+    record Clear(VShardSet vshards, Bytes from, int max, @Nullable Database database)
+            implements KvWrite {
+        /// Removes keys of all databases.
+        public Clear(VShardSet vshards, Bytes from, int max) {
+            this(vshards, from, max, null);
+        }
+    }
 
     /// Requirement on the key before the write.
     enum Condition {

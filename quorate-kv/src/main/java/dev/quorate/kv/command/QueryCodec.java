@@ -10,6 +10,7 @@ import dev.quorate.kv.command.KvQuery.HashForm;
 import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
+import dev.quorate.kv.request.Database;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -45,6 +46,7 @@ public final class QueryCodec {
     private static final int FOLLOW = 21;
     private static final int VERSIONS = 22;
     private static final int ROWS = 23;
+    private static final int LAST_MESSAGE = 30;
 
     /// In the order of their encoded numbers: append only.
     private static final List<Form> FORMS =
@@ -71,17 +73,18 @@ public final class QueryCodec {
             case ExpiryOf(Bytes key, Form form) -> out.u8(EXPIRY_OF).bytes(key).choice(FORMS, form);
             case KvQuery.Versions(List<Bytes> keys) -> out.u8(VERSIONS).list(keys);
             case Size() -> out.u8(SIZE);
-            case KvQuery.Count(VShardSet vshards, boolean isAll) ->
-                    out.u8(COUNT).bytes(vshards.bits()).u8(isAll ? 1 : 0);
+            case KvQuery.Count(VShardSet vshards, boolean isAll, boolean withExpiring) ->
+                    out.u8(COUNT).bytes(vshards.bits()).u8(isAll ? 1 : 0).u8(withExpiring ? 1 : 0);
             case KvQuery.Page(
                             VShardSet vshards,
                             Bytes from,
                             long mark,
                             int rowsMax,
                             Bytes pattern,
-                            Bytes type) -> {
+                            Bytes type,
+                            Database database) -> {
                 out.u8(PAGE).bytes(vshards.bits()).bytes(from).i64(mark).i32(rowsMax);
-                out.bytes(pattern).bytes(type);
+                write(database, out.bytes(pattern).bytes(type));
             }
             case KvQuery.Fields(Bytes key, List<Bytes> names, FieldForm form) ->
                     out.u8(FIELDS).bytes(key).list(names).choice(FIELD_FORMS, form);
@@ -94,8 +97,9 @@ public final class QueryCodec {
             }
             case KvQuery.Call(DataCall call) -> call.write(out.u8(CALL));
             case KvQuery.RunScript(ScriptCall call) -> call.write(out.u8(RUN_SCRIPT));
-            case KvQuery.Random(VShardSet vshards, long seed) ->
-                    out.u8(RANDOM).bytes(vshards.bits()).i64(seed);
+            case KvQuery.Random(VShardSet vshards, long seed, Database database) ->
+                    write(database, out.u8(RANDOM).bytes(vshards.bits()).i64(seed));
+            case KvQuery.LastMessage(int slot) -> out.u8(LAST_MESSAGE).i32(slot);
             case KvQuery.Messages(long after) -> out.u8(MESSAGES).i64(after);
             case KvQuery.Events(long after) -> out.u8(EVENTS).i64(after);
             case KvQuery.Follow(Bytes key, WatchRequest request) ->
@@ -126,7 +130,8 @@ public final class QueryCodec {
                     case EXPIRY_OF -> new ExpiryOf(in.bytes(), in.choice(FORMS));
                     case VERSIONS -> new KvQuery.Versions(in.list());
                     case SIZE -> new Size();
-                    case COUNT -> new KvQuery.Count(vshards(in), in.below(2) == 1);
+                    case COUNT ->
+                            new KvQuery.Count(vshards(in), in.below(2) == 1, in.below(2) == 1);
                     case CALL -> new KvQuery.Call(DataCall.read(in));
                     case RUN_SCRIPT -> new KvQuery.RunScript(ScriptCall.read(in));
                     case PAGE ->
@@ -136,7 +141,8 @@ public final class QueryCodec {
                                     in.i64(),
                                     in.i32(),
                                     in.bytes(),
-                                    in.bytes());
+                                    in.bytes(),
+                                    database(in));
                     case FIELDS ->
                             new KvQuery.Fields(in.bytes(), in.list(), in.choice(FIELD_FORMS));
                     case HASH -> new KvQuery.Hash(in.bytes(), in.choice(HASH_FORMS));
@@ -144,7 +150,8 @@ public final class QueryCodec {
                     case HASH_PAGE ->
                             new KvQuery.HashPage(
                                     in.bytes(), in.i64(), in.i32(), in.bytes(), in.below(2) == 1);
-                    case RANDOM -> new KvQuery.Random(vshards(in), in.i64());
+                    case RANDOM -> new KvQuery.Random(vshards(in), in.i64(), database(in));
+                    case LAST_MESSAGE -> new KvQuery.LastMessage(in.i32());
                     case MESSAGES -> new KvQuery.Messages(in.i64());
                     case EVENTS -> new KvQuery.Events(in.i64());
                     case FOLLOW -> new KvQuery.Follow(in.bytes(), WatchRequest.read(in));
@@ -153,6 +160,17 @@ public final class QueryCodec {
                 };
         in.end();
         return query;
+    }
+
+    /// Leaves out database 0, so that nodes of earlier versions can read the query.
+    private static void write(Database database, BytesWriter out) {
+        if (!database.isFirst()) {
+            out.u8(database.number());
+        }
+    }
+
+    private static Database database(BytesReader in) {
+        return in.hasMore() ? new Database(in.below(Database.COUNT)) : Database.FIRST;
     }
 
     static VShardSet vshards(BytesReader in) {

@@ -22,6 +22,10 @@ public final class ReplyCodec {
     private static final int SCORED = 10;
     private static final int KEYED = 11;
     private static final int OTHER_SLOTS = 12;
+
+    /// Precedes the result of an entry that has published, from cluster version 4 on.
+    private static final int PUBLISHED = 30;
+
     private static final int DEPTH_MAX = 8;
 
     private ReplyCodec() {}
@@ -33,11 +37,26 @@ public final class ReplyCodec {
         return out.finish();
     }
 
+    /// Encodes the reply to an entry that has published a message.
+    public static Bytes encodePublished(Reply reply) {
+        BytesWriter out = new BytesWriter().u8(PUBLISHED);
+        write(reply, out);
+        return out.finish();
+    }
+
+    /// Whether a reply is from [#encodePublished].
+    public static boolean hasPublished(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == PUBLISHED;
+    }
+
     /// Decodes a reply.
     ///
     /// @throws MalformedBytes if the bytes are not exactly one reply, or nested too deeply
     public static Reply decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
+        if (hasPublished(encoded)) {
+            in.u8();
+        }
         Reply reply = read(in, 0);
         in.end();
         return reply;

@@ -13,6 +13,7 @@ import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
+import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -149,8 +150,12 @@ public final class WriteCodec {
             case KvWrite.RunScript(ScriptCall call) ->
                     call.write(
                             out.u8(call.hasSelectors() ? RUN_SCRIPT_WITH_SELECTORS : RUN_SCRIPT));
-            case KvWrite.Clear(VShardSet vshards, Bytes from, int max) ->
-                    out.u8(CLEAR).bytes(vshards.bits()).bytes(from).i32(max);
+            case KvWrite.Clear(VShardSet vshards, Bytes from, int max, Database database) -> {
+                out.u8(CLEAR).bytes(vshards.bits()).bytes(from).i32(max);
+                if (database != null) {
+                    out.u8(database.number());
+                }
+            }
         }
         return out.finish();
     }
@@ -312,7 +317,12 @@ public final class WriteCodec {
                             in.bytes(), pairs(in), in.below(2) == 1, in.choice(ANSWERS));
             case HASH_DELETE -> new KvWrite.HashDelete(in.bytes(), in.list());
             case HASH_INCREMENT -> new KvWrite.HashIncrement(in.bytes(), in.bytes(), in.i64());
-            case CLEAR -> new KvWrite.Clear(QueryCodec.vshards(in), in.bytes(), in.i32());
+            case CLEAR ->
+                    new KvWrite.Clear(
+                            QueryCodec.vshards(in),
+                            in.bytes(),
+                            in.i32(),
+                            in.hasMore() ? new Database(in.below(Database.COUNT)) : null);
             default -> throw new MalformedBytes("write with opcode " + opcode);
         };
     }

@@ -25,6 +25,14 @@ final class ClientCommands {
         return switch (CommandSpec.lower(request.get(1))) {
             case "list" -> new Plan.Answer(list(request.subList(2, request.size()), now));
             case "kill" -> kill(session, request.subList(2, request.size()), now);
+            case "unblock" -> new Plan.Answer(unblock(request));
+            case "help" ->
+                    new Plan.Answer(
+                            Reply.list(
+                                    new Reply.Simple(
+                                            "CLIENT GETNAME | ID | INFO | KILL | LIST | NO-EVICT |"
+                                                + " NO-TOUCH | REPLY | SETINFO | SETNAME |"
+                                                + " UNBLOCK")));
             case "reply" -> {
                 if (request.size() != 3) {
                     throw RefusedException.arity("client|reply");
@@ -33,6 +41,28 @@ final class ClientCommands {
             }
             default -> new Plan.Answer(session.client(request, now));
         };
+    }
+
+    /// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`.
+    private Reply unblock(List<Bytes> request) throws RefusedException {
+        if (request.size() != 3 && request.size() != 4) {
+            throw RefusedException.arity("client|unblock");
+        }
+        Reply reply =
+                switch (request.size() == 3 ? "timeout" : CommandSpec.lower(request.get(3))) {
+                    case "timeout" -> new Reply.NoSequence();
+                    case "error" ->
+                            new Reply.Failure("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+                    default ->
+                            throw RefusedException.because(
+                                    "ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+                };
+        long id = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
+        return new Reply.Int(
+                clients.sessions().stream()
+                                .anyMatch(client -> client.id() == id && client.unblock(reply))
+                        ? 1
+                        : 0);
     }
 
     /// `CLIENT LIST [TYPE type] [ID id …]`.

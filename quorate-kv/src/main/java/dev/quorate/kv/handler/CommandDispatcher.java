@@ -7,12 +7,14 @@ import dev.quorate.kv.client.CommandTracer;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
+import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.KeyspaceScope;
@@ -30,6 +32,7 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Shared state of the clients of one listener: cluster, command table and counters. Plans the
@@ -56,7 +59,9 @@ public final class CommandDispatcher {
     private final ShardRoute route;
     private final KeyspaceCommands keyspace;
     private final KeyTransfer keyTransfer;
+    private final WaitingLines waitingLines = new WaitingLines();
     private volatile Topology topology;
+    private volatile DatabaseSizes lastSizes = DatabaseSizes.NONE;
 
     /// Creates a dispatcher for `cluster`.
     ///
@@ -177,12 +182,21 @@ public final class CommandDispatcher {
                 : nanos;
     }
 
+    /// The present view of the cluster.
+    public ClusterView view() {
+        return cluster.view();
+    }
+
     public ListenerRole role() {
         return role;
     }
 
     public ShardRoute route() {
         return route;
+    }
+
+    WaitingLines waitingLines() {
+        return waitingLines;
     }
 
     DataCommands data() {
@@ -226,9 +240,13 @@ public final class CommandDispatcher {
             CommandSpec spec = command.spec();
             session.began(spec.name());
             clients.users().check(session, spec, request);
-            Call call = new Call(this, session, spec, request);
+            Database database = session.database();
+            Call call = new Call(this, session, spec, database.qualify(spec, request));
+            if (!database.isFirst()) {
+                session.mapReply(reply -> database.unqualify(spec, reply));
+            }
             if (session.transaction().isOpen()) {
-                return inTransaction(command.handler(), call);
+                return inTransaction(command.handler(), call, request);
             }
             if (session.isOnlySubscriber() && !spec.dispatch().isForSubscribers()) {
                 throw RefusedException.because(
@@ -253,11 +271,20 @@ public final class CommandDispatcher {
     }
 
     /// Plans a command between `MULTI` and `EXEC`.
-    private Plan inTransaction(CommandPlanner planner, Call call) throws RefusedException {
+    ///
+    /// @param request as the client has sent it
+    private Plan inTransaction(CommandPlanner planner, Call call, List<Bytes> request)
+            throws RefusedException {
         return switch (call.spec().dispatch().inTransaction()) {
             case QUEUED ->
                     call.transaction()
-                            .add(call.spec(), call.request(), planner.plan(call), route, memory());
+                            .add(
+                                    call.session(),
+                                    call.spec(),
+                                    request,
+                                    queued(planner, call),
+                                    route,
+                                    memory());
             case REFUSED ->
                     throw RefusedException.because(
                             "ERR " + call.spec().name() + " is not allowed in a transaction");
@@ -275,6 +302,18 @@ public final class CommandDispatcher {
         };
     }
 
+    /// As in Redis, a command with invalid arguments is queued, and only it fails.
+    private static Plan queued(CommandPlanner planner, Call call) throws RefusedException {
+        try {
+            return planner.plan(call);
+        } catch (RefusedException refused) {
+            if (refused.isLimit() || refused.denial() != null) {
+                throw refused;
+            }
+            return new Plan.Answer(refused.reply());
+        }
+    }
+
     private static boolean isHttp(Bytes name) {
         if (name.length() != 4 && name.length() != 5) {
             return false;
@@ -283,20 +322,27 @@ public final class CommandDispatcher {
         return text.equals("post") || text.equals("host:");
     }
 
-    Plan info(List<Bytes> request) {
-        List<String> sections = request.stream().skip(1).limit(64).map(CommandSpec::lower).toList();
-        if (!serverInfo.wantsKeyspace(sections)) {
-            return new Plan.Answer(serverInfo.render(sections, clients.counters(), topology(), 0));
+    /// In a transaction, `INFO` has the sizes that the last one outside has found.
+    Plan info(Call call) {
+        List<String> sections =
+                call.request().stream().skip(1).limit(64).map(CommandSpec::lower).toList();
+        if (!serverInfo.wantsKeyspace(sections) || call.transaction().isOpen()) {
+            return new Plan.Answer(
+                    serverInfo.render(sections, clients.counters(), topology(), lastSizes));
         }
         return new Plan.Exclusive(
-                () -> keyspace.size().thenApply(size -> info(sections, size)),
+                () ->
+                        keyspace.sizes(/* withExpiring= */ true)
+                                .thenApply(sizes -> info(sections, sizes)),
                 INFO_BYTES_MAX,
                 true);
     }
 
-    private Reply info(List<String> sections, Reply size) {
-        long keys = size instanceof Reply.Int(long count) ? count : 0;
-        return serverInfo.render(sections, clients.counters(), topology(), keys);
+    private Reply info(List<String> sections, Reply counted) {
+        DatabaseSizes sizes =
+                Objects.requireNonNullElse(DatabaseSizes.of(counted), DatabaseSizes.NONE);
+        lastSizes = sizes;
+        return serverInfo.render(sections, clients.counters(), topology(), sizes);
     }
 
     /// The vShards that commands on all keys cover.

@@ -28,6 +28,8 @@ public final class CommandTable {
         TransactionCommands.COMMANDS.forEach(this::add);
         ScriptingCommands.COMMANDS.forEach(this::add);
         PubSubCommands.COMMANDS.forEach(this::add);
+        DatabaseCommands.COMMANDS.forEach(this::add);
+        ReplicationCommands.COMMANDS.forEach(this::add);
         ServerCommands.COMMANDS.forEach(this::add);
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.pubsub.KeyspaceEvents;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.types.Bytes;
@@ -29,7 +30,9 @@ final class ConfigCommands {
         settings.put("appendonly", "yes");
         settings.put("bind", listener.host());
         settings.put("cluster-enabled", listener.role() == ListenerRole.PLAIN ? "no" : "yes");
-        settings.put("databases", "1");
+        settings.put(
+                "databases",
+                Integer.toString(listener.role() == ListenerRole.PLAIN ? Database.COUNT : 1));
         settings.put("maxmemory", "0");
         settings.put("maxmemory-policy", "noeviction");
         settings.put("port", Integer.toString(listener.port()));

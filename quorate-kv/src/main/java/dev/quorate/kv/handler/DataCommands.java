@@ -27,7 +27,10 @@ final class DataCommands {
     /// Plans one of [DataRequests#COMMANDS]. In a transaction it does not wait.
     Plan plan(Call call) throws RefusedException {
         CommandSpec spec = call.spec();
-        List<Bytes> request = call.request();
+        List<Bytes> request =
+                spec.name().equals("copy")
+                        ? DatabaseCommands.withoutDatabase(call)
+                        : call.request();
         ShardRoute route = call.server().route();
         boolean isQueued = call.transaction().isOpen();
         if (spec.group() == CommandGroup.PUBSUB) {
@@ -55,9 +58,6 @@ final class DataCommands {
             call.server().rulesOf(call.session()).checkPatterns(spec, request);
         }
         return WaitingCommand.plan(
-                spec,
-                request,
-                maySpan ? Plan.overAnySlots(slot, step) : Plan.of(slot, step),
-                route);
+                call, maySpan ? Plan.overAnySlots(slot, step) : Plan.of(slot, step));
     }
 }

@@ -1,11 +1,13 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.ScanOptions;
 import dev.quorate.kv.route.KeyspaceScope;
@@ -18,12 +20,14 @@ import dev.quorate.kv.route.ScanStep;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,34 +59,63 @@ final class KeyspaceCommands {
         this.role = role;
     }
 
-    Plan planSize() {
-        return new Plan.Exclusive(this::size, ANSWER_BYTES, true);
+    Plan planSize(Database database) {
+        return new Plan.Exclusive(
+                () -> {
+                    CompletableFuture<Reply> counted = sizes(/* withExpiring= */ false);
+                    return GivingUp.on(
+                            counted, counted.thenApply(reply -> keysIn(database, reply)));
+                },
+                ANSWER_BYTES,
+                true);
     }
 
-    /// Counts the stored keys, also expired ones. Each vShard counts once, unless a node is older
-    /// than queries. The future never fails.
-    CompletableFuture<Reply> size() {
-        if (!route.hasQueries()) {
-            return joined(sizes(scope.get().groups()), new Reply.Int(0), KeyspaceCommands::plus);
-        }
-        VShardSet vshards = scope.get().groups().stream().reduce(VShardSet.NONE, VShardSet::union);
-        return vshards.isEmpty()
-                ? CompletableFuture.completedFuture(new Reply.Int(0))
-                : route.count(vshards);
+    private static Reply keysIn(Database database, Reply counted) {
+        DatabaseSizes sizes = DatabaseSizes.of(counted);
+        return sizes == null ? counted : new Reply.Int(sizes.keys(database));
     }
 
-    Plan planKeys(List<Bytes> request) throws RefusedException {
+    /// Counts the stored keys, also expired ones; see [DatabaseSizes#of]. Each vShard counts once,
+    /// unless a node is older than queries. The future never fails.
+    CompletableFuture<Reply> sizes(boolean withExpiring) {
+        List<VShardSet> groups = scope.get().groups();
+        return groups.isEmpty() || !route.hasQueries()
+                ? sumOf(groups.stream().map(group -> size(group, withExpiring)).toList())
+                : route.count(
+                        groups.stream().reduce(VShardSet.NONE, VShardSet::union), withExpiring);
+    }
+
+    private CompletableFuture<Reply> size(VShardSet group, boolean withExpiring) {
+        return ask(
+                group,
+                route.version() < ClusterVersion.V4
+                        ? new KvQuery.Size()
+                        : new KvQuery.Count(group, true, withExpiring));
+    }
+
+    private static CompletableFuture<Reply> sumOf(List<CompletableFuture<Reply>> sizes) {
+        return joined(
+                sizes,
+                DatabaseSizes.NONE.toReply(),
+                (sum, next) ->
+                        Objects.requireNonNull(DatabaseSizes.of(sum))
+                                .plus(Objects.requireNonNull(DatabaseSizes.of(next)))
+                                .toReply());
+    }
+
+    Plan planKeys(Database database, List<Bytes> request) throws RefusedException {
         Bytes pattern = ScanOptions.pattern(request.get(1));
-        Listing listing = new Listing(pattern, _ -> true, Long.MAX_VALUE);
+        Listing listing = new Listing(database, pattern, _ -> true, Long.MAX_VALUE);
         return new Plan.Exclusive(
                 () -> listing.attempt(scope.get().groups()), Limits.ANSWER_BYTES_MAX, true);
     }
 
-    Plan planRandom() {
-        return new Plan.Exclusive(this::random, Limits.KEY_BYTES_MAX, true);
+    Plan planRandom(Database database) {
+        return new Plan.Exclusive(() -> random(database), Limits.KEY_BYTES_MAX, true);
     }
 
-    Plan planFlush(List<Bytes> request) throws RefusedException {
+    /// @param database null for all
+    Plan planFlush(@Nullable Database database, List<Bytes> request) throws RefusedException {
         String mode = request.size() == 2 ? CommandSpec.lower(request.get(1)) : "sync";
         if (request.size() > 2 || !(mode.equals("sync") || mode.equals("async"))) {
             throw RefusedException.syntax();
@@ -92,22 +125,16 @@ final class KeyspaceCommands {
         }
         RemainingShards remaining = new RemainingShards();
         AtomicBoolean hadEffect = new AtomicBoolean();
-        return new Plan.Exclusive(() -> clear(remaining, hadEffect), ANSWER_BYTES, false);
+        Database only = route.version() < ClusterVersion.V4 ? null : database;
+        return new Plan.Exclusive(() -> clear(only, remaining, hadEffect), ANSWER_BYTES, false);
     }
 
-    Plan scan(List<Bytes> request) throws RefusedException {
+    Plan scan(Database database, List<Bytes> request) throws RefusedException {
         ScanCursor cursor = ScanCursor.parse(request.get(1));
         ScanOptions options = ScanOptions.parse(request.subList(2, request.size()), false);
         return new Plan.Exclusive(
                 () ->
-                        new ScanStep(
-                                        scope.get(),
-                                        cursor,
-                                        options.count(),
-                                        options.pattern(),
-                                        options.type(),
-                                        scanWidth,
-                                        this::ask)
+                        new ScanStep(scope.get(), cursor, options, database, scanWidth, this::ask)
                                 .start(),
                 2 * ScanStep.KEY_BYTES_MAX,
                 true);
@@ -133,7 +160,7 @@ final class KeyspaceCommands {
                 ? new Plan.Exclusive(() -> count(vshard, inSlot), ANSWER_BYTES, true)
                 : new Plan.Exclusive(
                         () ->
-                                new Listing(Bytes.EMPTY, inSlot, max)
+                                new Listing(Database.FIRST, Bytes.EMPTY, inSlot, max)
                                         .attempt(scope.get().groups(vshard, vshard + 1)),
                         Limits.ANSWER_BYTES_MAX,
                         true);
@@ -146,7 +173,8 @@ final class KeyspaceCommands {
             walks.add(
                     PageWalk.start(
                             group,
-                            (rest, from) -> ask(rest, page(rest, from, Bytes.EMPTY)),
+                            (rest, from) ->
+                                    ask(rest, page(Database.FIRST, rest, from, Bytes.EMPTY)),
                             page -> {
                                 count[0] += page.keys().stream().filter(filter).count();
                                 return null;
@@ -158,6 +186,7 @@ final class KeyspaceCommands {
 
     /// Collects keys from one group after the other, over several attempts.
     private final class Listing {
+        private final Database database;
         private final Bytes pattern;
         private final Predicate<Bytes> filter;
         private final long max;
@@ -168,7 +197,8 @@ final class KeyspaceCommands {
 
         private long bytes;
 
-        Listing(Bytes pattern, Predicate<Bytes> filter, long max) {
+        Listing(Database database, Bytes pattern, Predicate<Bytes> filter, long max) {
+            this.database = database;
             this.pattern = pattern;
             this.filter = filter;
             this.max = max;
@@ -199,7 +229,7 @@ final class KeyspaceCommands {
             }
             return PageWalk.start(
                             part,
-                            (rest, from) -> ask(rest, page(rest, from, pattern)),
+                            (rest, from) -> ask(rest, page(database, rest, from, pattern)),
                             page -> wanted.isDone() ? Reply.OK : add(page))
                     .thenApply(end ->
                             remaining.ended(part, end) instanceof Reply.AnyError ? end : before);
@@ -207,7 +237,7 @@ final class KeyspaceCommands {
 
         private @Nullable Reply add(KeyPage page) {
             for (Bytes key : page.keys()) {
-                Reply one = new Reply.Bulk(key);
+                Reply one = new Reply.Bulk(Database.named(key));
                 if (filter.test(key) && found.size() < max && found.add(one)) {
                     bytes += Reply.sizeBytes(one);
                 }
@@ -219,15 +249,19 @@ final class KeyspaceCommands {
         }
     }
 
-    private static KvQuery page(VShardSet vshards, Bytes from, Bytes pattern) {
-        return new KvQuery.Page(vshards, from, 0, PAGE_ROWS, pattern, Bytes.EMPTY);
+    private static KvQuery page(Database database, VShardSet vshards, Bytes from, Bytes pattern) {
+        return new KvQuery.Page(vshards, from, 0, PAGE_ROWS, pattern, Bytes.EMPTY, database);
     }
 
     /// Removes the keys that exist now; keys written meanwhile may stay. The future never fails.
-    private CompletableFuture<Reply> clear(RemainingShards remaining, AtomicBoolean hadEffect) {
+    private CompletableFuture<Reply> clear(
+            @Nullable Database database, RemainingShards remaining, AtomicBoolean hadEffect) {
         PageWalk.Source removal =
                 (rest, from) ->
-                        unmoved(route.write(slotOf(rest), new KvWrite.Clear(rest, from, PAGE_ROWS)))
+                        unmoved(
+                                        route.write(
+                                                slotOf(rest),
+                                                new KvWrite.Clear(rest, from, PAGE_ROWS, database)))
                                 .thenApply(reply -> {
                                     hadEffect.compareAndSet(false, !ShardRoute.isTemporary(reply));
                                     return reply;
@@ -249,16 +283,6 @@ final class KeyspaceCommands {
                                         refusal.cause(),
                                         "UNKNOWN only some keys were removed: " + refusal.text())
                                 : end);
-    }
-
-    private List<CompletableFuture<Reply>> sizes(List<VShardSet> groups) {
-        return groups.stream().map(group -> ask(group, new KvQuery.Size())).toList();
-    }
-
-    private static Reply plus(Reply left, Reply right) {
-        return left instanceof Reply.Int(long a) && right instanceof Reply.Int(long b)
-                ? new Reply.Int(a + b)
-                : right;
     }
 
     private interface Sum {
@@ -285,10 +309,12 @@ final class KeyspaceCommands {
     }
 
     /// Chooses a group by its number of keys, then a key of the group.
-    private CompletableFuture<Reply> random() {
+    private CompletableFuture<Reply> random(Database database) {
         List<VShardSet> groups = scope.get().groups();
-        List<CompletableFuture<Reply>> sizes = sizes(groups);
-        return joined(sizes, new Reply.Int(0), KeyspaceCommands::plus)
+        List<CompletableFuture<Reply>> sizes =
+                groups.stream().map(group -> size(group, false)).toList();
+        return sumOf(sizes)
+                .thenApply(sum -> keysIn(database, sum))
                 .thenCompose(total -> {
                     if (!(total instanceof Reply.Int(long keys)) || keys == 0) {
                         return CompletableFuture.completedFuture(
@@ -297,12 +323,13 @@ final class KeyspaceCommands {
                     ThreadLocalRandom random = ThreadLocalRandom.current();
                     long left = random.nextLong(keys);
                     int chosen = 0;
-                    while (sizes.get(chosen).join() instanceof Reply.Int(long own) && left >= own) {
+                    while (keysIn(database, sizes.get(chosen).join()) instanceof Reply.Int(long own)
+                            && left >= own) {
                         left -= own;
                         chosen++;
                     }
                     VShardSet group = groups.get(chosen);
-                    return ask(group, new KvQuery.Random(group, random.nextLong()));
+                    return ask(group, new KvQuery.Random(group, random.nextLong(), database));
                 });
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.handler.CommandPlanner.replying;
 import static dev.quorate.kv.request.CommandFlag.LOADING;
 import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
 import static dev.quorate.kv.request.CommandFlag.STALE;
@@ -8,12 +7,12 @@ import static dev.quorate.kv.request.CommandFlag.STALE;
 import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.kv.pubsub.Subscriber;
+import dev.quorate.kv.pubsub.SubscriberNodes;
 import dev.quorate.kv.pubsub.Topic;
 import dev.quorate.kv.request.ChannelUse;
 import dev.quorate.kv.request.CommandDefinition;
@@ -27,9 +26,12 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import java.util.ArrayList;
+import dev.quorate.types.ClusterVersion;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Executes the commands about messages.
 final class PubSubCommands {
@@ -47,12 +49,8 @@ final class PubSubCommands {
                     PUBSUB.command("pubsub", -2, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
                             .subcommands("channels help numpat numsub shardchannels shardnumsub")
                             .doc("2.8.0", "O(N)", "Tells about subscriptions.")
-                            .differs(
-                                    "CHANNELS, NUMSUB, NUMPAT, SHARDCHANNELS, SHARDNUMSUB; of this"
-                                            + " node.")
-                            .runs(
-                                    replying(call ->
-                                            call.server().pubSub().describe(call.request()))),
+                            .differs("Of all nodes on the plain port, otherwise of this node.")
+                            .runs(call -> call.server().pubSub().describe(call.request())),
                     PUBSUB.command("punsubscribe", -1, CommandFlag.PUBSUB, NOSCRIPT, LOADING, STALE)
                             .forSubscribers()
                             .doc("2.0.0", "O(N)", "Ends subscriptions by patterns.")
@@ -83,6 +81,8 @@ final class PubSubCommands {
                             .runs(call -> call.server().pubSub().unsubscribe(call, Topic.CHANNEL)));
 
     private static final long CONFIRMATION_BYTES = 64;
+    private static final long LISTING_BYTES = 64 << 10;
+    private static final Bytes ALL = Bytes.utf8("*");
 
     private final ClientRegistry clients;
     private final PubSub pubSub;
@@ -97,9 +97,13 @@ final class PubSubCommands {
     /// Plans a message. A shard channel counts as a key.
     Plan publish(CommandSpec spec, DataCall message) {
         Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
-        return new Plan.Split(
-                List.of(new Plan.Write(message.slot(), new KvWrite.Call(message))),
-                _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
+        Plan.Write write = new Plan.Write(message.slot(), new KvWrite.Call(message));
+        // from version 4 on, the connection counts the receivers while it waits for the delivery
+        return route.version() >= ClusterVersion.V4
+                ? write
+                : new Plan.Split(
+                        List.of(write),
+                        _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
     }
 
     private static List<Bytes> names(Call call) throws RefusedException {
@@ -145,39 +149,64 @@ final class PubSubCommands {
     }
 
     /// `PUBSUB …`.
-    private Reply describe(List<Bytes> request) throws RefusedException {
-        String subcommand = CommandSpec.lower(request.get(1));
-        List<Bytes> rest = request.subList(2, request.size());
-        return switch (subcommand) {
+    private Plan describe(List<Bytes> request) throws RefusedException {
+        List<Bytes> rest = List.copyOf(request.subList(2, request.size()));
+        return switch (CommandSpec.lower(request.get(1))) {
             case "channels" -> channels(Topic.CHANNEL, rest);
             case "shardchannels" -> channels(Topic.SHARD_CHANNEL, rest);
             case "numsub" -> counts(Topic.CHANNEL, rest);
             case "shardnumsub" -> counts(Topic.SHARD_CHANNEL, rest);
-            case "numpat" -> new Reply.Int(pubSub.names(Topic.PATTERN).size());
+            case "numpat" ->
+                    asking(
+                            new SubscriberNodes.Subscriptions(Topic.PATTERN, List.of(), ALL),
+                            found -> new Reply.Int(found.size()));
             default -> throw ClientSession.unknownSubcommand("PUBSUB", request.get(1));
         };
     }
 
-    private Reply channels(Topic topic, List<Bytes> patterns) throws RefusedException {
+    private Plan channels(Topic topic, List<Bytes> patterns) throws RefusedException {
         if (patterns.size() > 1) {
             throw RefusedException.syntax();
         }
         DataRequests.checkChannels(patterns);
-        List<Reply> found = new ArrayList<>();
-        for (Bytes name : pubSub.names(topic)) {
-            if (patterns.isEmpty() || new Glob(patterns.getFirst()).matches(name)) {
-                found.add(new Reply.Bulk(name));
-            }
-        }
-        return new Reply.Sequence(found);
+        return asking(
+                new SubscriberNodes.Subscriptions(
+                        topic, List.of(), patterns.isEmpty() ? ALL : patterns.getFirst()),
+                found ->
+                        new Reply.Sequence(
+                                found.keySet().stream().<Reply>map(Reply.Bulk::new).toList()));
     }
 
-    private Reply counts(Topic topic, List<Bytes> channels) {
-        List<Reply> counts = new ArrayList<>();
-        for (Bytes channel : channels) {
-            counts.add(new Reply.Bulk(channel));
-            counts.add(new Reply.Int(pubSub.subscribers(topic, channel)));
+    private Plan counts(Topic topic, List<Bytes> channels) {
+        return asking(
+                new SubscriberNodes.Subscriptions(topic, channels, Bytes.EMPTY),
+                found ->
+                        new Reply.Sequence(
+                                channels.stream()
+                                        .flatMap(channel ->
+                                                Stream.<Reply>of(
+                                                        new Reply.Bulk(channel),
+                                                        new Reply.Int(
+                                                                found.getOrDefault(channel, 0L))))
+                                        .toList()));
+    }
+
+    private Plan asking(
+            SubscriberNodes.Subscriptions asked, Function<Map<Bytes, Long>, Reply> reply) {
+        if (!route.spansSlots()) {
+            return new Plan.Answer(
+                    reply.apply(pubSub.nodes().subscribers(asked, /* isEverywhere= */ false)));
         }
-        return new Reply.Sequence(counts);
+        return new Plan.Exclusive(
+                () ->
+                        CompletableFuture.supplyAsync(
+                                () ->
+                                        reply.apply(
+                                                pubSub.nodes()
+                                                        .subscribers(
+                                                                asked, /* isEverywhere= */ true)),
+                                route.scheduler()::spawn),
+                LISTING_BYTES,
+                true);
     }
 }

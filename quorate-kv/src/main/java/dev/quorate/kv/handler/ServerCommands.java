@@ -78,7 +78,7 @@ final class ServerCommands {
                             .doc("2.4.0", "O(1)", "Tells and sets facts about connections.")
                             .differs(
                                     "SETNAME, GETNAME, SETINFO, ID, INFO, LIST, KILL, REPLY,"
-                                        + " NO-EVICT, NO-TOUCH; LIST and KILL know the clients of"
+                                        + " NO-EVICT, NO-TOUCH, UNBLOCK; these know the clients of"
                                         + " this node.")
                             .runs(ServerCommands::client),
                     CLUSTER.command("cluster", -2, LOADING, STALE)
@@ -119,7 +119,8 @@ final class ServerCommands {
                             .alsoIn(AclCategory.KEYSPACE)
                             .doc("1.0.0", "O(N)", "Returns how many keys there are.")
                             .differs(ALL_KEYS + " N is the number of groups.")
-                            .runs(call -> call.server().keyspace().planSize()),
+                            .runs(call ->
+                                    call.server().keyspace().planSize(call.session().database())),
                     SERVER.command("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE)
                             .doc("1.0.0", "O(1)", "Looks inside the server.")
                             .differs("Refused.")
@@ -130,17 +131,20 @@ final class ServerCommands {
                             .tips(CommandTip.ALL_SHARDS, CommandTip.ALL_SUCCEEDED)
                             .alsoIn(AclCategory.DANGEROUS, AclCategory.KEYSPACE)
                             .doc("1.0.0", "O(N)", "Deletes all keys.")
-                            .differs("The same as FLUSHDB.")
-                            .runs(call -> call.server().keyspace().planFlush(call.request())),
+                            .differs("Like FLUSHDB, for all databases.")
+                            .runs(call -> call.server().keyspace().planFlush(null, call.request())),
                     SERVER.write("flushdb", -1)
                             .tips(CommandTip.ALL_SHARDS, CommandTip.ALL_SUCCEEDED)
                             .alsoIn(AclCategory.DANGEROUS, AclCategory.KEYSPACE)
-                            .doc("1.0.0", "O(N)", "Deletes all keys.")
+                            .doc("1.0.0", "O(N)", "Deletes all keys of the database.")
                             .differs(
                                     ALL_KEYS
                                             + " Not atomic: keys that others write meanwhile may"
                                             + " stay. ASYNC waits, too.")
-                            .runs(call -> call.server().keyspace().planFlush(call.request())),
+                            .runs(call ->
+                                    call.server()
+                                            .keyspace()
+                                            .planFlush(call.session().database(), call.request())),
                     CONNECTION
                             .command("hello", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH)
                             .secretsFrom(2)
@@ -148,15 +152,19 @@ final class ServerCommands {
                             .differs("AUTH as in the command of this name.")
                             .runs(replying(call -> call.session().hello(call.request()))),
                     SERVER.command("info", -1, LOADING, STALE)
+                            .inTransaction(InTransaction.QUEUED)
                             .alsoIn(AclCategory.DANGEROUS)
                             .doc("1.0.0", "O(1)", "Tells how the server is doing.")
-                            .runs(call -> call.server().info(call.request())),
+                            .runs(call -> call.server().info(call)),
                     GENERIC.read("keys", 2)
                             .tips(CommandTip.ALL_SHARDS, CommandTip.ANY_ORDER)
                             .alsoIn(AclCategory.DANGEROUS)
                             .doc("1.0.0", "O(N)", "Returns the keys that match a pattern.")
                             .differs(ALL_KEYS + " The reply may have 16 MiB.")
-                            .runs(call -> call.server().keyspace().planKeys(call.request())),
+                            .runs(call ->
+                                    call.server()
+                                            .keyspace()
+                                            .planKeys(call.session().database(), call.request())),
                     CONNECTION
                             .command("quit", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH)
                             .forSubscribers()
@@ -170,7 +178,8 @@ final class ServerCommands {
                                     CommandTip.ANY_OUTPUT)
                             .doc("1.0.0", "O(1)", "Returns a random key.")
                             .differs(ALL_KEYS + " Keys with rare prefixes are chosen more often.")
-                            .runs(call -> call.server().keyspace().planRandom()),
+                            .runs(call ->
+                                    call.server().keyspace().planRandom(call.session().database())),
                     CLUSTER.command("readonly", 1, LOADING, STALE, FAST)
                             .alsoIn(AclCategory.CONNECTION)
                             .doc(
@@ -202,12 +211,10 @@ final class ServerCommands {
                                     ALL_KEYS
                                             + " A cursor is valid on every node, also after"
                                             + " restarts.")
-                            .runs(call -> call.server().keyspace().scan(call.request())),
-                    CONNECTION
-                            .command("select", 2, LOADING, STALE, FAST)
-                            .doc("1.0.0", "O(1)", "Chooses the database.")
-                            .differs("Only 0, as in any Redis cluster.")
-                            .runs(replying(ServerCommands::select)),
+                            .runs(call ->
+                                    call.server()
+                                            .keyspace()
+                                            .scan(call.session().database(), call.request())),
                     SERVER.command("slowlog", -2, ADMIN, LOADING, STALE)
                             .subcommands("get help len reset")
                             .doc("2.2.12", "O(N)", "Shows the commands that took long.")
@@ -288,15 +295,5 @@ final class ServerCommands {
         call.server().clients().pubSub().leave(call.session().subscriber());
         call.transaction().end(call.server().memory());
         return call.session().reset();
-    }
-
-    private static Reply select(Call call) throws RefusedException {
-        if (!call.request().get(1).equals(Bytes.utf8("0"))) {
-            throw RefusedException.because(
-                    call.server().role() == ListenerRole.PLAIN
-                            ? "ERR DB index is out of range"
-                            : "ERR SELECT is not allowed in cluster mode");
-        }
-        return Reply.OK;
     }
 }

@@ -4,12 +4,18 @@ import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.KvCounters;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.pubsub.Topic;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.route.Topology;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// `INFO`: server statistics under Redis's names, for monitoring tools.
@@ -22,6 +28,7 @@ final class ServerInfo {
                     "persistence",
                     "stats",
                     "replication",
+                    "cpu",
                     "cluster",
                     "keyspace",
                     "commandstats");
@@ -47,17 +54,19 @@ final class ServerInfo {
 
     /// Renders the given sections, or all if the list is empty.
     ///
-    /// @param keys number of keys that this node serves; only used by the section `keyspace`
-    Reply render(List<String> sections, KvCounters counters, Topology topology, long keys) {
+    /// @param sizes of the keys that this node serves; only used by the section `keyspace`
+    Reply render(
+            List<String> sections, KvCounters counters, Topology topology, DatabaseSizes sizes) {
         StringBuilder text = new StringBuilder();
         for (String section : SECTIONS) {
             if (wants(sections, section)) {
                 if (!text.isEmpty()) {
                     text.append("\r\n");
                 }
-                text.append("# ").append(Character.toUpperCase(section.charAt(0)));
-                text.append(section, 1, section.length()).append("\r\n");
-                facts(section, counters, topology, keys)
+                int capitals = section.equals("cpu") ? section.length() : 1;
+                text.append("# ").append(section.substring(0, capitals).toUpperCase(Locale.ROOT));
+                text.append(section, capitals, section.length()).append("\r\n");
+                facts(section, counters, topology, sizes)
                         .forEach((name, value) ->
                                 text.append(name).append(':').append(value).append("\r\n"));
             }
@@ -74,12 +83,15 @@ final class ServerInfo {
     }
 
     private Map<String, Object> facts(
-            String section, KvCounters counters, Topology topology, long keys) {
+            String section, KvCounters counters, Topology topology, DatabaseSizes sizes) {
         Map<String, Object> facts = new LinkedHashMap<>();
         switch (section) {
             case "server" -> server(facts);
             case "clients" -> {
                 facts.put("connected_clients", counters.connections());
+                facts.put(
+                        "blocked_clients",
+                        clients.sessions().stream().filter(ClientSession::isBlocked).count());
                 facts.put("maxclients", clients.connectionsMax());
             }
             case "memory" -> memory(facts, counters);
@@ -90,11 +102,8 @@ final class ServerInfo {
             case "stats" -> stats(facts, counters);
             case "replication" -> replication(facts, topology);
             case "cluster" -> facts.put("cluster_enabled", clustered ? 1 : 0);
-            case "keyspace" -> {
-                if (keys > 0) {
-                    facts.put("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
-                }
-            }
+            case "cpu" -> cpu(facts);
+            case "keyspace" -> keyspace(facts, sizes);
             case "commandstats" -> clients.commandStats().addTo(facts);
             default -> throw new IllegalStateException("unknown section: " + section);
         }
@@ -125,12 +134,39 @@ final class ServerInfo {
         facts.put("maxmemory_policy", "noeviction");
     }
 
-    private static void stats(Map<String, Object> facts, KvCounters counters) {
+    /// The JVM reports one CPU time, which includes that of the kernel.
+    private static void cpu(Map<String, Object> facts) {
+        long millis =
+                ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
+        facts.put("used_cpu_user", BigDecimal.valueOf(millis, 3).toPlainString());
+    }
+
+    private static void keyspace(Map<String, Object> facts, DatabaseSizes sizes) {
+        for (int number = 0; number < Database.COUNT; number++) {
+            Database database = new Database(number);
+            if (sizes.keys(database) > 0) {
+                facts.put(
+                        "db" + number,
+                        "keys="
+                                + sizes.keys(database)
+                                + ",expires="
+                                + sizes.expiring(database)
+                                + ",avg_ttl=0");
+            }
+        }
+    }
+
+    private void stats(Map<String, Object> facts, KvCounters counters) {
         facts.put("total_connections_received", counters.connectionsAccepted());
         facts.put("total_commands_processed", counters.commands());
         facts.put("total_net_input_bytes", counters.bytesIn());
         facts.put("total_net_output_bytes", counters.bytesOut());
         facts.put("rejected_connections", counters.connectionsRefused());
+        facts.put("evicted_keys", 0);
+        facts.put("keyspace_hits", clients.liveCounters().hits.sum());
+        facts.put("keyspace_misses", clients.liveCounters().misses.sum());
+        facts.put("pubsub_channels", clients.pubSub().names(Topic.CHANNEL).size());
+        facts.put("pubsub_patterns", clients.pubSub().names(Topic.PATTERN).size());
         facts.put("total_reads_processed", counters.reads());
         facts.put("total_writes_processed", counters.writes());
         facts.put("total_error_replies", counters.errors());

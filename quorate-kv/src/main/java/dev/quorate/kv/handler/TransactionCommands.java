@@ -27,7 +27,9 @@ final class TransactionCommands {
                             .command("discard", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
                             .doc("2.0.0", "O(N)", "Forgets the commands since MULTI.")
-                            .runs(call -> call.transaction().discard(call.server().memory())),
+                            .runs(call ->
+                                    call.transaction()
+                                            .discard(call.session(), call.server().memory())),
                     TRANSACTIONS
                             .command("exec", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
@@ -41,9 +43,10 @@ final class TransactionCommands {
                             .inTransaction(InTransaction.CONTROLS)
                             .doc("1.2.0", "O(N)", "Begins a transaction.")
                             .differs("Up to 1 MiB of commands with keys.")
-                            .runs(call -> call.transaction().begin()),
+                            .runs(call -> call.transaction().begin(call.session())),
                     TRANSACTIONS
                             .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.QUEUED)
                             .doc("2.2.0", "O(N)", "Forgets the watched keys.")
                             .runs(call -> call.transaction().unwatch(call.server().memory())),
                     TRANSACTIONS

@@ -4,6 +4,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandFlag;
@@ -13,6 +14,7 @@ import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ final class WaitingCommand {
 
     private static final long FOREVER_SECONDS = 1L << 32;
 
+    /// A client that is served so soon after its turn began has found elements already.
+    private static final long PLENTIFUL_NANOS = 50_000_000;
+
     private static final long RETRY_NANOS = 100_000_000;
 
     private final CommandSpec spec;
@@ -56,27 +61,40 @@ final class WaitingCommand {
     /// Whether the command was executed and has found nothing.
     private volatile boolean hasWaited;
 
+    /// Whether an attempt is in flight, whose element would be lost if the wait ended now.
+    private boolean isAttempting;
+
+    /// The reply of a `CLIENT UNBLOCK` during an attempt.
+    private @Nullable Reply interruption;
+
+    private final WaitingLines lines;
+    private final Runnable turn = this::beginTurn;
+    private volatile boolean isTimed;
+    private volatile long turnNanos;
+
     private WaitingCommand(
             CommandSpec spec,
             Plan.OnShard plan,
             @Nullable StreamReading reading,
             long timeoutNanos,
-            ShardRoute route) {
+            CommandDispatcher server) {
         this.spec = spec;
         this.slot = plan.slot();
         this.call = Objects.requireNonNull(StepKeys.callOf(plan.step()));
         this.isAcross = plan instanceof Plan.Across;
         this.reading = reading;
         this.timeoutNanos = timeoutNanos;
-        this.route = route;
+        this.route = server.route();
+        this.lines = server.waitingLines();
         this.startNanos = route.scheduler().nanos();
     }
 
     /// Plans a command, which may be one that waits.
     ///
     /// @param plan executes it without waiting
-    static Plan plan(CommandSpec spec, List<Bytes> request, Plan.OnShard plan, ShardRoute route)
-            throws RefusedException {
+    static Plan plan(Call call, Plan.OnShard plan) throws RefusedException {
+        CommandSpec spec = call.spec();
+        List<Bytes> request = call.request();
         if (!spec.has(CommandFlag.BLOCKING)) {
             return plan;
         }
@@ -93,13 +111,17 @@ final class WaitingCommand {
 
         return new Plan.Exclusive(
                 () -> {
-                    WaitingCommand command = new WaitingCommand(spec, plan, reading, nanos, route);
+                    WaitingCommand command =
+                            new WaitingCommand(spec, plan, reading, nanos, call.server());
+                    call.session().blocked(command::unblock);
                     if (reading != null && reading.readsAfterLast()) {
                         command.await();
                     } else {
                         command.attempt(command.call);
                     }
-                    return command.answer;
+                    return GivingUp.on(
+                            command.answer,
+                            command.answer.whenComplete((_, _) -> call.session().blocked(null)));
                 },
                 ANSWER_BYTES,
                 true);
@@ -129,8 +151,27 @@ final class WaitingCommand {
 
     /// Executes the command, unless the client has gone.
     private void attempt(DataCall attempted) {
-        if (!answer.isDone()) {
+        if (beginAttempt()) {
             var _ = execute(attempted).thenAccept(reply -> attempted(attempted, reply));
+        }
+    }
+
+    private synchronized boolean beginAttempt() {
+        isAttempting = true;
+        return !answer.isDone();
+    }
+
+    /// Ends the wait with a reply, unless an attempt in flight succeeds.
+    private synchronized boolean unblock(Reply reply) {
+        interruption = reply;
+        return isAttempting ? !answer.isDone() : answer.complete(reply);
+    }
+
+    /// Ends an attempt that had no effect.
+    private synchronized void endAttempt() {
+        isAttempting = false;
+        if (interruption != null) {
+            answer.complete(interruption);
         }
     }
 
@@ -155,7 +196,7 @@ final class WaitingCommand {
     /// The slots reply in any order, so all keys are tried, in the order of the command. If one has
     /// another type by now, only the key with elements is.
     private void attemptAll(Bytes ready) {
-        if (!answer.isDone()) {
+        if (beginAttempt()) {
             var _ =
                     execute(call)
                             .thenAccept(reply -> {
@@ -171,15 +212,75 @@ final class WaitingCommand {
     private void attempted(DataCall attempted, Reply reply) {
         boolean isEmpty = reply instanceof Reply.NoSequence || reply instanceof Reply.Nil;
         if (isEmpty) {
-            hasWaited = true;
-            await();
+            endAttempt();
+            queue();
         } else if (hasWaited && ShardRoute.isTemporary(reply) && leftNanos() > 0) {
+            endAttempt();
             later(() -> attempt(attempted));
         } else if (hasWaited && ShardRoute.isTemporary(reply)) {
             await(); // replies that the time is over
 
         } else {
             answer.complete(reply);
+        }
+    }
+
+    /// Waits for a turn to watch the keys. Clients that only read do not compete.
+    private void queue() {
+        boolean isFirst = !hasWaited;
+        hasWaited = true;
+        if (spec.has(CommandFlag.READONLY)) {
+            await();
+            return;
+        }
+        List<Bytes> name = lineName();
+        if (lines.enter(name, turn)) {
+            turnNanos = route.scheduler().nanos() - PLENTIFUL_NANOS;
+            await();
+        } else if (!isTimed) {
+            isTimed = true;
+            timeOutInLine();
+        }
+        if (isFirst) {
+            var _ =
+                    answer.whenComplete((_, _) ->
+                            lines.leave(
+                                    name,
+                                    turn,
+                                    route.scheduler().nanos() - turnNanos < PLENTIFUL_NANOS));
+        } else if (answer.isDone()) {
+            lines.leave(name, turn, /* isPlentiful= */ false);
+        }
+    }
+
+    private List<Bytes> lineName() {
+        List<Bytes> keys = spec.keys(call.words());
+        StreamReading wanted = reading;
+        List<Bytes> name =
+                new ArrayList<>(
+                        spec.dispatch().blocking() == Blocking.ON_SOURCE
+                                ? keys.subList(0, 1)
+                                : keys);
+        name.add(Bytes.utf8(spec.group().name()));
+        name.add(
+                wanted == null
+                        ? Bytes.EMPTY
+                        : Objects.requireNonNullElse(wanted.group(), Bytes.EMPTY));
+        return name;
+    }
+
+    private void beginTurn() {
+        turnNanos = route.scheduler().nanos();
+        // not on this stack: a line of clients whose time is over would overflow it
+        route.scheduler().after(0, this::await);
+    }
+
+    /// Short timers leave nothing behind for a client that was served.
+    private void timeOutInLine() {
+        if (leftNanos() > 0 && !answer.isDone()) {
+            route.scheduler().after(Math.min(leftNanos(), QUERY.toNanos()), this::timeOutInLine);
+        } else {
+            var _ = unblock(new Reply.NoSequence());
         }
     }
 
@@ -197,7 +298,7 @@ final class WaitingCommand {
         StreamReading wanted = reading;
         boolean isFirst = wanted != null && wanted.readsAfterLast();
         long left = isFirst ? Long.MAX_VALUE : leftNanos();
-        if (left <= 0) {
+        if (left <= 0 || answer.isDone()) {
             answer.complete(new Reply.NoSequence());
             return;
         }

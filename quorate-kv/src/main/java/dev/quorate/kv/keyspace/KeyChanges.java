@@ -4,6 +4,8 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.kv.command.KeyChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.PublishedMessage;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.service.Change;
 import dev.quorate.service.ChangeHistory;
@@ -23,6 +25,11 @@ public final class KeyChanges {
     /// Small, because a node may have a thousand groups.
     private static final int BYTES_MAX = 64 << 10;
 
+    /// Events and messages that a node follows are kept for this long, up to this size.
+    private static final long BURST_MICROS = 2_000_000;
+
+    private static final int BURST_BYTES_MAX = 32 << 20;
+
     private KeyHistory history = new KeyHistory(0, BYTES_MAX);
     private Recent changes = new Recent(history.recent());
     private Recent events = new Recent(0, BYTES_MAX);
@@ -39,25 +46,38 @@ public final class KeyChanges {
         private final List<Change> unwritten = new ArrayList<>();
         private final ChangeHistory history;
 
-        Recent(long appliedIndex, int bytesMax) {
-            this(new ChangeHistory(appliedIndex, bytesMax));
+        /// What is kept outside of bursts.
+        private final int usualBytes;
+
+        private boolean isFollowed;
+
+        Recent(long appliedIndex, int usualBytes) {
+            this.history = new ChangeHistory(appliedIndex, BURST_BYTES_MAX);
+            this.usualBytes = usualBytes;
         }
 
         Recent(ChangeHistory history) {
             this.history = history;
+            this.usualBytes = Integer.MAX_VALUE;
+        }
+
+        Bytes after(long index, long applied) {
+            isFollowed = true;
+            return history.after(index, null, applied).encode();
         }
 
         void truncate(int size) {
             unwritten.subList(size, unwritten.size()).clear();
         }
 
-        void written(long writtenIndex) {
+        void written(long writtenIndex, long nowMicros) {
             for (Change change : unwritten) {
                 if (change.index() <= writtenIndex) {
                     history.add(change);
                 }
             }
             unwritten.clear();
+            history.dropBefore(isFollowed ? nowMicros - BURST_MICROS : Long.MAX_VALUE, usualBytes);
         }
     }
 
@@ -143,6 +163,11 @@ public final class KeyChanges {
         messages.unwritten.add(new Change(index, stampMicros, channel, message.encode()));
     }
 
+    /// Whether the present entry has published a message.
+    public boolean hasPublished() {
+        return !messages.unwritten.isEmpty() && messages.unwritten.getLast().index() == index;
+    }
+
     /// What a change is reported as. Log entries contain the ordinals.
     public enum Feed {
         CHANGES,
@@ -172,9 +197,9 @@ public final class KeyChanges {
 
     /// The entries up to an index were written; later ones are applied again.
     public void written(long writtenIndex) {
-        changes.written(writtenIndex);
-        events.written(writtenIndex);
-        messages.written(writtenIndex);
+        changes.written(writtenIndex, stampMicros);
+        events.written(writtenIndex, stampMicros);
+        messages.written(writtenIndex, stampMicros);
     }
 
     /// The encoded report that a query wants; null for another query.
@@ -186,9 +211,10 @@ public final class KeyChanges {
                     changes.history.after(after, key.isEmpty() ? null : key, applied).encode();
             case KvQuery.Follow(Bytes key, WatchRequest request) ->
                     history.next(key, request, applied).encode();
-            case KvQuery.Events(long after) -> events.history.after(after, null, applied).encode();
-            case KvQuery.Messages(long after) ->
-                    messages.history.after(after, null, applied).encode();
+            case KvQuery.Events(long after) -> events.after(after, applied);
+            case KvQuery.Messages(long after) -> messages.after(after, applied);
+            case KvQuery.LastMessage _ ->
+                    ReplyCodec.encode(new Reply.Int(messages.history.latest()));
             default -> null;
         };
     }

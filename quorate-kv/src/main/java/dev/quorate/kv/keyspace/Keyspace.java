@@ -7,6 +7,7 @@ import dev.quorate.kv.command.PublishedMessage;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Keys of a group: the rows of the engine, overlaid with the changes of the batch that is being
@@ -234,7 +236,7 @@ public final class Keyspace {
         Cell old = header(key);
         watched.changed(key, entryMicros);
         if (old == null) {
-            status = new Status(status.index(), status.stampMicros(), status.keys() + 1);
+            counted(key, 1);
         }
         if (old == null || old.expiryMicros() != cell.expiryMicros()) {
             expiries.remove(key, old, pending);
@@ -414,7 +416,28 @@ public final class Keyspace {
         if (!isMoving) {
             changes.removed(key);
         }
-        status = new Status(status.index(), status.stampMicros(), status.keys() - 1);
+        counted(key, -1);
+    }
+
+    private void counted(Bytes key, int more) {
+        status = new Status(status.index(), status.stampMicros(), status.keys() + more);
+        Database database = Database.of(key);
+        if (!database.isFirst() && held == null) {
+            long count = count(database) + more;
+            setRow(rows.count(database), count == 0 ? null : new BytesWriter().i64(count).finish());
+        }
+    }
+
+    /// The number of stored keys in a database.
+    public long count(Database database) {
+        if (database.isFirst()) {
+            return status.keys()
+                    - IntStream.range(1, Database.COUNT)
+                            .mapToLong(other -> count(new Database(other)))
+                            .sum();
+        }
+        Bytes row = fields.get(rows.count(database));
+        return row == null ? 0 : row.asBuffer().getLong();
     }
 
     /// A stamp for a new collection: see [CollectionStamps].

@@ -2,6 +2,7 @@ package dev.quorate.kv.keyspace;
 
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.Engine;
+import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -18,6 +19,7 @@ import java.util.List;
 ///                                                                      keys:8
 /// group:8  1  generation:8  0  1                           sweep due:  stamp:8
 /// group:8  1  generation:8  0  2  vshard:2  hash:6         watched:    version:8 registered:8
+/// group:8  1  generation:8  0  3  database:1               count:      keys:8
 /// group:8  1  generation:8  1  vshard:2  key               data:       kind:1 expiry:8 value
 /// group:8  1  generation:8  2  expiry:8  vshard:2  key     expiry:     (empty)
 /// group:8  1  generation:8  3  name                        remembered: result
@@ -334,6 +336,12 @@ public final class Rows {
     /// Row with the version of a watched key.
     Bytes watched(long id) {
         return finish(begin(STATUS, 1 + Long.BYTES).put((byte) 2).putLong(id));
+    }
+
+    /// Row with the number of keys in a database other than the first; it exists while there are
+    /// any.
+    Bytes count(Database database) {
+        return withSuffix(Bytes.wrap(new byte[] {STATUS, 3, (byte) database.number()}));
     }
 
     /// Whether a row is that of a key.

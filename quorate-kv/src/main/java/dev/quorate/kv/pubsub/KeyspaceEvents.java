@@ -1,5 +1,6 @@
 package dev.quorate.kv.pubsub;
 
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.service.Change;
@@ -45,6 +46,8 @@ public record KeyspaceEvents(String text) {
     /// Passes on the messages about a change.
     void visit(Change change, Receiver receiver) {
         boolean hasAll = text.startsWith("A");
+        int database = Database.of(change.key()).number();
+        Bytes key = Database.named(change.key());
         for (String event : change.content().toUtf8().split(",", -1)) {
             KeyEvent known = KeyEvent.named(event);
             if (!hasAll && (known == null || text.indexOf(known.letter()) < 0)) {
@@ -52,10 +55,10 @@ public record KeyspaceEvents(String text) {
             }
             Bytes name = Bytes.utf8(event);
             if (text.indexOf('K') >= 0) {
-                receiver.message(channel("__keyspace@0__:", change.key()), name);
+                receiver.message(channel("__keyspace@" + database + "__:", key), name);
             }
             if (text.indexOf('E') >= 0) {
-                receiver.message(channel("__keyevent@0__:", name), change.key());
+                receiver.message(channel("__keyevent@" + database + "__:", name), key);
             }
         }
     }

@@ -91,6 +91,16 @@ final class LogFeed {
         watches.clear();
     }
 
+    /// The index up to which a group's part was received; [Long#MAX_VALUE] if the feed does not
+    /// run.
+    synchronized long position(GroupId group) {
+        Watch watch = watches.get(group);
+        if (ready == null || !ready.isDone()) {
+            return Long.MAX_VALUE;
+        }
+        return watch == null ? positions.getOrDefault(group, 0L) : watch.index();
+    }
+
     /// One vShard of each group that has any.
     private static Map<GroupId, VShardId> representatives(ClusterView view) {
         Map<GroupId, VShardId> vshards = new TreeMap<>();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Subscriptions of the clients of this node, and the delivery of messages to them.
 ///
@@ -32,6 +33,8 @@ public final class PubSub {
     private final LogFeed messages;
     private final LogFeed keyChanges;
     private final Map<Topic, Map<Bytes, Set<Subscriber>>> subscribers = new EnumMap<>(Topic.class);
+    private final SubscriberNodes nodes;
+    private final Deliveries deliveries;
     private KeyspaceEvents events = KeyspaceEvents.NONE;
 
     /// Number of clients whose subscription has begun but is not confirmed.
@@ -47,6 +50,34 @@ public final class PubSub {
         for (Topic topic : Topic.values()) {
             subscribers.put(topic, new LinkedHashMap<>());
         }
+        nodes = new SubscriberNodes(cluster, this);
+        deliveries = new Deliveries(cluster, nodes);
+    }
+
+    /// The subscribers of all nodes.
+    public SubscriberNodes nodes() {
+        return nodes;
+    }
+
+    /// Lets publishers wait for their messages.
+    public Deliveries deliveries() {
+        return deliveries;
+    }
+
+    List<Long> progress(SubscriberNodes.Progress asked) {
+        List<Long> numbers = new ArrayList<>();
+        asked.groups().forEach(group -> numbers.add(messages.position(group)));
+        asked.channels().forEach(one -> numbers.add(receivers(one.topic(), one.channel())));
+        return numbers;
+    }
+
+    List<Map.Entry<Bytes, Long>> subscriptions(SubscriberNodes.Subscriptions asked) {
+        Glob glob = new Glob(asked.pattern());
+        Stream<Bytes> names =
+                asked.names().isEmpty()
+                        ? names(asked.topic()).stream().filter(glob::matches)
+                        : asked.names().stream().distinct();
+        return names.map(name -> Map.entry(name, subscribers(asked.topic(), name))).toList();
     }
 
     private Map<Bytes, Set<Subscriber>> of(Topic topic) {

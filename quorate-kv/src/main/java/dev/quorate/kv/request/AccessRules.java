@@ -191,7 +191,8 @@ public record AccessRules(
         return new AccessRules(isEnabled, none, hashes, root, selectors);
     }
 
-    private AccessRules withPassword(Bytes password) {
+    /// A copy that also accepts this password, and needs one.
+    public AccessRules withPassword(Bytes password) {
         return withPasswords(false, plus(minus(passwords, textHash(password)), hash(password)));
     }
 

@@ -8,6 +8,7 @@ public enum CommandGroup {
     CONNECTION(AclCategory.CONNECTION),
     GENERIC(AclCategory.KEYSPACE),
     HASH(AclCategory.HASH),
+    HYPERLOGLOG(AclCategory.HYPERLOGLOG),
     LIST(AclCategory.LIST),
     PUBSUB(AclCategory.PUBSUB),
     SCRIPTING(AclCategory.SCRIPTING),

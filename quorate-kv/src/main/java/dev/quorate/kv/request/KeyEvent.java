@@ -22,6 +22,7 @@ public enum KeyEvent {
     INCRBYFLOAT("incrbyfloat", '$', Removal.THEN_DEL),
     SETRANGE("setrange", '$', Removal.THEN_DEL),
     SETBIT("setbit", '$', Removal.THEN_DEL),
+    PFADD("pfadd", '$', Removal.ONLY_DEL),
     HSET("hset", 'h', Removal.THEN_DEL),
     HDEL("hdel", 'h', Removal.THEN_DEL),
     HINCRBY("hincrby", 'h', Removal.THEN_DEL),

@@ -4,6 +4,7 @@ import dev.quorate.kv.command.Decimal;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Where the keys are among the arguments of a command.
@@ -16,6 +17,9 @@ public sealed interface KeySpec {
 
     /// Keys of a request whose number of arguments is valid. Empty if its key count is invalid.
     List<Bytes> of(List<Bytes> request);
+
+    /// A request with other names for its keys, and for the patterns that stand for keys.
+    List<Bytes> renamed(List<Bytes> request, UnaryOperator<Bytes> name);
 
     /// The keys at fixed positions, as `COMMAND` reports them.
     Range fixed();
@@ -34,6 +38,16 @@ public sealed interface KeySpec {
                 keys.add(request.get(i));
             }
             return keys;
+        }
+
+        @Override
+        public List<Bytes> renamed(List<Bytes> request, UnaryOperator<Bytes> name) {
+            List<Bytes> renamed = new ArrayList<>(request);
+            int end = last < 0 ? request.size() + last : last;
+            for (int i = first; i > 0 && i <= end; i += step) {
+                renamed.set(i, name.apply(request.get(i)));
+            }
+            return renamed;
         }
 
         @Override
@@ -57,6 +71,13 @@ public sealed interface KeySpec {
             keys.addAll(request.subList(position + 1, position + 1 + (int) count));
             return keys;
         }
+
+        @Override
+        public List<Bytes> renamed(List<Bytes> request, UnaryOperator<Bytes> name) {
+            int counted = of(request).size() - fixed.of(request).size();
+            return new Range(position + 1, position + Math.max(0, counted), 1)
+                    .renamed(fixed.renamed(request, name), name);
+        }
     }
 
     /// The first half of the arguments after `STREAMS`.
@@ -68,6 +89,12 @@ public sealed interface KeySpec {
             } catch (RefusedException _) {
                 return List.of();
             }
+        }
+
+        @Override
+        public List<Bytes> renamed(List<Bytes> request, UnaryOperator<Bytes> name) {
+            int streams = of(request).size();
+            return new Range(request.size() - 2 * streams, -streams - 1, 1).renamed(request, name);
         }
 
         @Override
@@ -110,6 +137,25 @@ public sealed interface KeySpec {
                 }
             }
             return keys;
+        }
+
+        @Override
+        public List<Bytes> renamed(List<Bytes> request, UnaryOperator<Bytes> name) {
+            List<Bytes> renamed = FIRST.renamed(request, name);
+            for (int i = 2; i + 1 < request.size(); i++) {
+                String option = CommandSpec.lower(request.get(i));
+                switch (option) {
+                    case "limit" -> i += 2;
+                    case "by", "get", "store" -> {
+                        Bytes word = request.get(++i);
+                        if (option.equals("store") || word.toUtf8().contains("*")) {
+                            renamed.set(i, name.apply(word));
+                        }
+                    }
+                    default -> {}
+                }
+            }
+            return renamed;
         }
 
         @Override

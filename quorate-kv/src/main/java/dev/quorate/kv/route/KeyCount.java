@@ -1,5 +1,6 @@
 package dev.quorate.kv.route;
 
+import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
@@ -8,28 +9,33 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import dev.quorate.types.VShardSet;
+import java.util.Objects;
 
 /// Counts the stored keys of some vShards, for `DBSIZE`. It reads counters, and visits only the
 /// keys of vShards that are moving.
 public final class KeyCount {
-    /// The operation; its request is ignored.
-    public static final GatherOperation<GroupState, Bytes, Long> OPERATION =
+    /// The operation; its request is 1 to estimate the keys that expire, otherwise 0.
+    public static final GatherOperation<GroupState, Long, DatabaseSizes> OPERATION =
             GatherOperation.of(
                     "quorate.kv.count",
                     GroupState.class,
-                    Formats.BYTES,
                     Formats.LONG,
+                    Formats.of(
+                            (out, sizes) -> Formats.writeAll(out, sizes.numbers(), out::i64),
+                            in -> new DatabaseSizes(Formats.readAll(in, BytesReader::i64))),
                     KeyCount::count,
-                    (_, left, right) -> left + right);
+                    (_, left, right) -> left.plus(right));
 
     private KeyCount() {}
 
-    private static Long count(GroupState state, VShardSet mask, Bytes unused, Budget budget) {
-        Bytes query = QueryCodec.encode(new KvQuery.Count(mask, mask.equals(state.readable())));
-        return switch (ShardRoute.decode(state.machine().query(query, state.context()))) {
-            case Reply.Int(long keys) -> keys;
-            case Reply other -> throw new IllegalStateException("the store has replied " + other);
-        };
+    private static DatabaseSizes count(
+            GroupState state, VShardSet mask, Long withExpiring, Budget budget) {
+        Bytes query =
+                QueryCodec.encode(
+                        new KvQuery.Count(mask, mask.equals(state.readable()), withExpiring == 1));
+        Reply reply = ShardRoute.decode(state.machine().query(query, state.context()));
+        return Objects.requireNonNull(DatabaseSizes.of(reply), reply::toString);
     }
 }

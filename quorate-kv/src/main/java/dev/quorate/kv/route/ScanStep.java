@@ -3,6 +3,8 @@ package dev.quorate.kv.route;
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.Database;
+import dev.quorate.kv.request.ScanOptions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
@@ -29,6 +31,7 @@ public final class ScanStep {
     private final BiFunction<VShardSet, KvQuery, CompletableFuture<Reply>> ask;
     private final Bytes pattern;
     private final Bytes type;
+    private final Database database;
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
     private final List<Reply> found = new ArrayList<>();
     private long foundBytes;
@@ -43,15 +46,13 @@ public final class ScanStep {
     private Bytes from = Bytes.EMPTY;
     private Bytes last = Bytes.EMPTY;
 
-    /// @param count number of keys to visit
     /// @param widthHint number of vShards that a step needs; updated at the end
     /// @param ask sends a query to the group of these vShards
     public ScanStep(
             KeyspaceScope scope,
             ScanCursor cursor,
-            long count,
-            Bytes pattern,
-            Bytes type,
+            ScanOptions options,
+            Database database,
             AtomicInteger widthHint,
             BiFunction<VShardSet, KvQuery, CompletableFuture<Reply>> ask) {
         this.scope = scope;
@@ -60,9 +61,10 @@ public final class ScanStep {
         this.mark = cursor.mark();
         this.widthHint = widthHint;
         this.width = widthHint.get();
-        this.missing = count;
-        this.pattern = pattern;
-        this.type = type;
+        this.missing = options.count();
+        this.database = database;
+        this.pattern = options.pattern();
+        this.type = options.type();
         this.ask = ask;
     }
 
@@ -97,7 +99,8 @@ public final class ScanStep {
                                     isFirst ? mark : 0,
                                     (int) missing,
                                     pattern,
-                                    type)));
+                                    type,
+                                    database)));
         }
         var _ =
                 CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
@@ -133,7 +136,7 @@ public final class ScanStep {
             for (Bytes key : page.keys()) {
                 // later keys will be visited again
                 if (KeySlot.vshardOf(key.toByteArray()).value() <= next && !searching) {
-                    found.add(new Reply.Bulk(key));
+                    found.add(new Reply.Bulk(Database.named(key)));
                     foundBytes += key.length();
                 }
             }

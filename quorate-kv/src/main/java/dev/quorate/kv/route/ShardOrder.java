@@ -38,7 +38,8 @@ public final class ShardOrder<C extends ShardOrder.Command> {
         /// Its vShards, each once and at least one; or [#ANY].
         List<Integer> vshards();
 
-        boolean isWrite();
+        /// Whether no other request may be in flight beside it: true for writes.
+        boolean isExclusive();
 
         /// Replies with the refusal if the command has waited long enough.
         ///
@@ -95,14 +96,14 @@ public final class ShardOrder<C extends ShardOrder.Command> {
         boolean mayStart() {
             return !isHeld
                     && !waiting.isEmpty()
-                    && (running == 0 || !(isWriting || waiting.getFirst().isWrite()));
+                    && (running == 0 || !(isWriting || waiting.getFirst().isExclusive()));
         }
 
         /// The number of commands at its head that are in no other lane.
         int ownCommands() {
             int count = 0;
             for (C command : waiting) {
-                if (count == batchMax || command.vshards().size() > 1 || !command.isWrite()) {
+                if (count == batchMax || command.vshards().size() > 1 || !command.isExclusive()) {
                     break;
                 }
                 count++;
@@ -141,7 +142,7 @@ public final class ShardOrder<C extends ShardOrder.Command> {
             }
             lane.waiting.add(command);
         }
-        if (command.isWrite() && command.vshards().size() > 1) {
+        if (command.isExclusive() && command.vshards().size() > 1) {
             if (lastSpanning != null) {
                 following.put(lastSpanning, command);
             }
@@ -203,7 +204,7 @@ public final class ShardOrder<C extends ShardOrder.Command> {
     }
 
     private void began(Lane lane, C command) {
-        lane.isWriting = command.isWrite();
+        lane.isWriting = command.isExclusive();
         lane.running++;
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.QueryCodec;
@@ -99,6 +100,11 @@ public final class ShardRoute {
         return !redirects && cluster.version() >= ClusterVersion.V4;
     }
 
+    /// Whether [#transact] is available.
+    public boolean hasTransactions() {
+        return transactions != null;
+    }
+
     /// What is known about the scripts that were sent this way.
     public ScriptReach scripts() {
         return scripts;
@@ -109,21 +115,23 @@ public final class ShardRoute {
         return switch (plan) {
             case Plan.Write(int slot, KvWrite write) -> write(slot, write);
             case Plan.Read(int slot, KvQuery query) -> read(slot, query, /* allowReplica= */ false);
-            case Plan.Across(SlotRequest request) -> transact(List.of(request), List::getFirst);
+            case Plan.Across(SlotRequest request) ->
+                    transact(List.of(request), List::getFirst, () -> {});
         };
     }
 
     /// Executes requests as one transaction. The future never fails.
     ///
     /// @param join makes the result from the replies of [KeyTransactions#run]
+    /// @param published see there
     public CompletableFuture<Reply> transact(
-            List<SlotRequest> requests, Function<List<Reply>, Reply> join) {
+            List<SlotRequest> requests, Function<List<Reply>, Reply> join, Runnable published) {
         if (transactions == null) {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(
                             "CROSSSLOT keys in several slots need a server that runs in a node"));
         }
-        CompletableFuture<List<Reply>> run = transactions.run(requests);
+        CompletableFuture<List<Reply>> run = transactions.run(requests, published);
         return GivingUp.on(
                 run,
                 run.handle((replies, failure) ->
@@ -149,13 +157,15 @@ public final class ShardRoute {
 
     /// Replicates a write. The future never fails.
     public CompletableFuture<Reply> write(int slot, KvWrite write) {
-        return write(slot, write, _ -> {});
+        return write(slot, write, _ -> {}, () -> {});
     }
 
     /// Sends a write to the group of its slot.
     ///
     /// @param times receives where the time went, if that was more than a millisecond
-    public CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times) {
+    /// @param published runs before the reply if the entry has published, from cluster version 4 on
+    public CompletableFuture<Reply> write(
+            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
         Bytes command = WriteCodec.encode(write, cluster.version());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(
@@ -171,10 +181,15 @@ public final class ShardRoute {
         }
         Reach reach = isAnywhere ? Reach.FORWARD : reach(view, vshard);
         return shards.submit(vshard, command, deadline, reach, times)
-                .handle((outcome, failure) ->
-                        failure == null
-                                ? reply(slot, outcome, false)
-                                : unknown(failure.getMessage()));
+                .handle((outcome, failure) -> {
+                    if (outcome instanceof Outcome.Applied applied
+                            && ReplyCodec.hasPublished(applied.result())) {
+                        published.run();
+                    }
+                    return failure == null
+                            ? reply(slot, outcome, false)
+                            : unknown(failure.getMessage());
+                });
     }
 
     /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.
@@ -213,18 +228,19 @@ public final class ShardRoute {
         return cluster.version() >= ClusterVersion.V4 && cluster.queries() != null;
     }
 
-    /// Counts the keys of some vShards, if [#hasQueries]. The future never fails.
-    public CompletableFuture<Reply> count(VShardSet vshards) {
-        CompletableFuture<Long> counted =
+    /// Counts the keys of some vShards, if [#hasQueries]; see [DatabaseSizes#of]. The future never
+    /// fails.
+    public CompletableFuture<Reply> count(VShardSet vshards, boolean withExpiring) {
+        CompletableFuture<DatabaseSizes> counted =
                 Objects.requireNonNull(cluster.queries())
                         .within(deadline)
                         .over(vshards)
                         .level(isReplica ? readOnly : reads)
-                        .gatherAsync(KeyCount.OPERATION, Bytes.EMPTY);
+                        .gatherAsync(KeyCount.OPERATION, withExpiring ? 1L : 0L);
         return GivingUp.on(
                 counted,
                 counted.handle((keys, failure) ->
-                        failure == null ? new Reply.Int(keys) : readFailed(failure.getMessage())));
+                        failure == null ? keys.toReply() : readFailed(failure.getMessage())));
     }
 
     /// Asks a query that the leader answers later ([dev.quorate.api.NotYet]).

@@ -2,8 +2,14 @@ package dev.quorate.kv.server;
 
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.pubsub.Destination;
+import dev.quorate.kv.route.CommandOrder;
+import dev.quorate.kv.route.OrderedRequest;
 import dev.quorate.kv.route.PartialAnswers;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardOrder;
@@ -12,16 +18,21 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.node.WriteTimes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one connection on the cluster. The only layer that retries them. Owned
@@ -47,6 +58,11 @@ final class ShardCommands {
     private final Executor loop;
     private final ShardOrder<Part> order = new ShardOrder<>(this::send);
     private boolean isRetryPlanned;
+
+    /// The vShards of the last command that has given up, and when.
+    private List<Integer> unserved = List.of();
+
+    private long unservedNanos;
     private long retryNanos = RETRY_NANOS_MIN;
 
     /// @param loop runs a task on the event loop, and [#start] after it
@@ -64,6 +80,11 @@ final class ShardCommands {
         /// Whether it has a script that may run again as a transaction.
         private final boolean hasScript;
 
+        /// Whether it takes effect after all earlier commands, and before all later ones.
+        private final boolean isOrdered =
+                route.spansSlots() && dispatcher.options().order() == CommandOrder.CONNECTION;
+
+        private boolean wasRefused;
         private Plan.OnShard plan;
         private final PendingAnswer request;
         private final boolean allowReplica;
@@ -93,7 +114,7 @@ final class ShardCommands {
             hasScript = use != ScriptReach.Use.NO_SCRIPT;
             vshards =
                     switch (use) {
-                        case NO_SCRIPT, DECLARED -> vshardsOf(plan);
+                        case NO_SCRIPT, DECLARED -> isOrdered ? ShardOrder.ANY : vshardsOf(plan);
                         case UNCERTAIN, UNDECLARED -> ShardOrder.ANY;
                     };
             LiveCounters counters = dispatcher.liveCounters();
@@ -106,8 +127,33 @@ final class ShardCommands {
         }
 
         @Override
-        public boolean isWrite() {
-            return isWrite;
+        public boolean isExclusive() {
+            return isWrite || isOrdered;
+        }
+
+        private OrderedRequest.Waiting waiting() {
+            if (transaction() != null || !(plan instanceof Plan.Write write)) {
+                return new OrderedRequest.Waiting(isWrite, OrderedRequest.Waiting.NO_ENTRY);
+            }
+            return new OrderedRequest.Waiting(
+                    true,
+                    ShardRoute.isMessage(write.write())
+                            ? OrderedRequest.Waiting.MESSAGE
+                            : write.slot());
+        }
+
+        /// Lets the group of another slot carry it, if it is a message.
+        private void accompany(int slot) {
+            if (plan instanceof Plan.Write(_, KvWrite.Call write) && ShardRoute.isMessage(write)) {
+                plan =
+                        new Plan.Write(
+                                slot,
+                                new KvWrite.Call(
+                                        new DataCall(
+                                                slot,
+                                                write.call().words(),
+                                                write.call().valueBytesMax())));
+            }
         }
 
         /// The transaction as which it is sent now; null for an entry or a query.
@@ -146,9 +192,17 @@ final class ShardCommands {
 
         @Override
         public boolean givesUp(Reply.Unserved refusal, long refusedNanos) {
+            long limitNanos = dispatcher.retryNanos(refusal);
+            // in one lane, each command would otherwise wait again for a group that is down
+            boolean isKnown =
+                    isOrdered
+                            && route.scheduler().nanos() - unservedNanos < limitNanos
+                            && sharesGroup(vshardsOf(plan), unserved);
             boolean isLate =
-                    Math.min(refusedNanos, request.ageNanos()) >= dispatcher.retryNanos(refusal);
+                    request.ageNanos() >= limitNanos && (refusedNanos >= limitNanos || isKnown);
             if (isLate) {
+                unserved = vshardsOf(plan);
+                unservedNanos = route.scheduler().nanos();
                 settle(refusal);
             }
             return isLate;
@@ -161,19 +215,27 @@ final class ShardCommands {
         }
 
         /// Only the parts of a read wait for memory: those of a divided write have small replies.
-        private CompletableFuture<Reply> start() {
-            return answers == null || isWrite() ? execute() : answers.start(number, this::execute);
+        private CompletableFuture<Reply> start(Runnable published) {
+            return answers == null || isWrite
+                    ? execute(published)
+                    : answers.start(number, () -> execute(published));
         }
 
-        private CompletableFuture<Reply> execute() {
+        private CompletableFuture<Reply> execute(Runnable published) {
             return switch (plan) {
-                case Plan.Write(int slot, var write) -> route.write(slot, write, request);
-                case Plan.Across across -> route.execute(across);
+                case Plan.Write(int slot, var write) ->
+                        route.write(slot, write, request, published);
+                case Plan.Across(SlotRequest across) ->
+                        route.transact(List.of(across), List::getFirst, published);
                 case Plan.Read(int slot, var query) -> route.read(slot, query, allowReplica);
             };
         }
 
         private void settle(Reply reply) {
+            if (plan.step() instanceof KvWrite.Step.Ask(KvQuery query)
+                    && (query instanceof KvQuery.Get || query instanceof KvQuery.GetMany)) {
+                dispatcher.liveCounters().looked(reply);
+            }
             if (answers != null) {
                 answers.answered(number, reply);
             }
@@ -191,6 +253,16 @@ final class ShardCommands {
         return StepKeys.hasPatterns(request.step())
                 ? ShardOrder.ANY
                 : request.slots().vshards().stream().map(VShardId::value).toList();
+    }
+
+    private boolean sharesGroup(List<Integer> some, List<Integer> others) {
+        List<GroupId> owners = dispatcher.view().groupOfVShard();
+        Set<GroupId> groups =
+                others.stream()
+                        .filter(vshard -> vshard >= 0)
+                        .map(owners::get)
+                        .collect(Collectors.toSet());
+        return some.stream().anyMatch(vshard -> vshard >= 0 && groups.contains(owners.get(vshard)));
     }
 
     /// Queues a request.
@@ -223,48 +295,100 @@ final class ShardCommands {
         retryNanos = Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
     }
 
+    /// Parts that are sent together.
+    private static final class Request {
+        final List<Part> parts = new ArrayList<>(1);
+
+        /// Whether it is a transaction, whatever the plans of its parts are.
+        boolean isTransaction;
+
+        volatile boolean hasPublished;
+
+        void published() {
+            hasPublished = true;
+        }
+    }
+
     private int send(Iterator<Part> waiting, int most) {
         Part first = waiting.next();
-        if (first.transaction() != null && first.isWrite()) {
-            return sendTransactions(first, waiting, most);
+        if (first.isOrdered) {
+            return sendInOrder(first, waiting, most);
         }
-        int batched = first.isWrite() && waiting.hasNext() ? sendBatch(first, waiting, most) : 0;
+        return first.transaction() != null && first.isWrite
+                ? sendTransactions(first, waiting, most, Part::transaction)
+                : sendDirectly(first, waiting, most);
+    }
+
+    private int sendInOrder(Part first, Iterator<Part> waiting, int most) {
+        List<Part> run = new ArrayList<>(List.of(first));
+        while (run.size() < most && waiting.hasNext()) {
+            run.add(waiting.next());
+        }
+        OrderedRequest next =
+                OrderedRequest.of(
+                        run.stream().map(Part::waiting).toList(),
+                        route.hasTransactions() && !first.wasRefused);
+        List<Part> rest = run.subList(1, next.commands());
+        rest.forEach(part -> part.accompany(first.plan.slot()));
+        return switch (next.form()) {
+            case DIRECT -> sendDirectly(first, rest.iterator(), next.commands());
+            case TRANSACTION ->
+                    sendTransactions(
+                            first,
+                            rest.iterator(),
+                            next.commands(),
+                            part -> SlotRequest.of(part.plan.slot(), part.plan.step()));
+        };
+    }
+
+    private int sendDirectly(Part first, Iterator<Part> waiting, int most) {
+        int batched = first.isWrite && waiting.hasNext() ? sendBatch(first, waiting, most) : 0;
         if (batched == 0) {
-            await(List.of(first), first.start(), List::of);
+            Request request = new Request();
+            request.parts.add(first);
+            await(request, first.start(request::published), List::of);
         }
         return Math.max(1, batched);
     }
 
-    /// Sends consecutive transactions as one, and returns their number.
-    private int sendTransactions(Part first, Iterator<Part> waiting, int most) {
-        List<Part> parts = new ArrayList<>();
+    /// Sends consecutive commands as one transaction, and returns their number.
+    ///
+    /// @param asTransaction null for a command that ends the request
+    private int sendTransactions(
+            Part first,
+            Iterator<Part> waiting,
+            int most,
+            Function<Part, @Nullable SlotRequest> asTransaction) {
+        Request request = new Request();
+        request.isTransaction = true;
         List<SlotRequest> requests = new ArrayList<>();
         int slots = 0;
         for (Part next = first;
-                next != null && parts.size() < most && slots < MERGED_SLOTS;
+                next != null && requests.size() < most && slots < MERGED_SLOTS;
                 next = waiting.hasNext() ? waiting.next() : null) {
-            SlotRequest request = next.transaction();
-            if (request == null) {
+            SlotRequest one = asTransaction.apply(next);
+            if (one == null) {
                 break;
             }
-            parts.add(next);
-            requests.add(request);
-            slots += request.slots().size() + (next.hasScript ? SCRIPT_SLOTS : 0);
+            request.parts.add(next);
+            requests.add(one);
+            slots += one.slots().size() + (next.hasScript ? SCRIPT_SLOTS : 0);
         }
         await(
-                parts,
-                route.transact(requests, Reply.Sequence::new),
+                request,
+                route.transact(requests, Reply.Sequence::new, request::published),
                 whole ->
                         whole instanceof Reply.Sequence(List<Reply> replies)
                                 ? replies
-                                : Collections.nCopies(parts.size(), whole));
-        return parts.size();
+                                : Collections.nCopies(requests.size(), whole));
+        return requests.size();
     }
 
     /// @return the number of writes that were sent; 0 if none can join the first
     private int sendBatch(Part first, Iterator<Part> waiting, int most) {
         WriteBatch batch = new WriteBatch(route.version());
-        List<Part> parts = new ArrayList<>();
+        Request request = new Request();
+        List<Part> parts = request.parts;
         for (Part next = first;
                 next != null && parts.size() < most && next.joins(batch);
                 next = waiting.hasNext() ? waiting.next() : null) {
@@ -274,34 +398,84 @@ final class ShardCommands {
             return 0;
         }
         Consumer<WriteTimes> measured = times -> parts.forEach(part -> part.request.accept(times));
-        await(parts, route.write(first.plan.slot(), batch.entry(), measured), batch::replies);
+        await(
+                request,
+                route.write(first.plan.slot(), batch.entry(), measured, request::published),
+                batch::replies);
         return parts.size();
     }
 
     private void await(
-            List<Part> parts, CompletableFuture<Reply> sent, Function<Reply, List<Reply>> split) {
-        for (Part part : parts) {
-            part.request.underWay(sent, !part.isWrite());
+            Request request, CompletableFuture<Reply> sent, Function<Reply, List<Reply>> split) {
+        for (Part part : request.parts) {
+            part.request.underWay(sent, !part.isWrite);
         }
         var _ =
-                sent.whenComplete((reply, failure) ->
-                        loop.execute(() -> ended(parts, orUnknown(reply, failure), split)));
+                sent.whenComplete((reply, failure) -> {
+                    Consumer<Map<Destination, Long>> end =
+                            receivers ->
+                                    loop.execute(() ->
+                                            ended(
+                                                    request,
+                                                    orUnknown(reply, failure),
+                                                    split,
+                                                    receivers));
+                    if (request.hasPublished) {
+                        var _ = delivered(request.parts).thenAccept(end);
+                    } else {
+                        end.accept(Map.of());
+                    }
+                });
     }
 
-    private void ended(List<Part> parts, Reply reply, Function<Reply, List<Reply>> split) {
+    private CompletableFuture<Map<Destination, Long>> delivered(List<Part> parts) {
+        List<Destination> channels =
+                parts.stream()
+                        .flatMap(part -> StepKeys.commandsOf(part.plan.step()).stream())
+                        .map(Destination::of)
+                        .filter(Objects::nonNull)
+                        .toList();
+        return dispatcher
+                .clients()
+                .pubSub()
+                .deliveries()
+                .await(parts.getFirst().plan.slot(), channels, route.spansSlots());
+    }
+
+    private void ended(
+            Request request,
+            Reply reply,
+            Function<Reply, List<Reply>> split,
+            Map<Destination, Long> receivers) {
+        List<Part> parts = request.parts;
         Reply.Unserved refusal = refusalIn(reply);
         if (refusal != null) {
-            order.refused(parts, refusal, route.scheduler().nanos());
+            parts.forEach(part -> part.wasRefused = true);
+            // a shared transaction does not show whose group has refused it
+            if (request.isTransaction && parts.size() > 1 && parts.getFirst().isOrdered) {
+                order.done(parts, 0);
+            } else {
+                order.refused(parts, refusal, route.scheduler().nanos());
+            }
         } else {
-            List<Reply> replies = split.apply(reply);
             int replied = 0;
-            while (replied < replies.size() && parts.get(replied).accepts(replies.get(replied))) {
+            for (Reply own : split.apply(reply)) {
+                Part part = parts.get(replied);
+                Reply counted =
+                        receivers.isEmpty()
+                                ? own
+                                : Destination.withReceivers(part.plan.step(), own, receivers);
+                if (request.isTransaction) {
+                    part.settle(counted);
+                } else if (!part.accepts(counted)) {
+                    break;
+                }
                 replied++;
             }
             order.done(parts, replied);
         }
         Part first = parts.getFirst();
-        if (first.answers != null && !first.isWrite()) {
+        if (first.answers != null && !first.isWrite) {
             first.answers.ended(first.number);
         }
     }

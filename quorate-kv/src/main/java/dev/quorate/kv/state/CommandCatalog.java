@@ -12,6 +12,7 @@ import dev.quorate.kv.request.StringCommands;
 import dev.quorate.kv.request.Translation;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.HashCalls;
+import dev.quorate.kv.type.HyperLogLogs;
 import dev.quorate.kv.type.Invocation;
 import dev.quorate.kv.type.KeyCommands;
 import dev.quorate.kv.type.Lists;
@@ -39,6 +40,7 @@ final class CommandCatalog {
                     .translated(StringCommands.COMMANDS)
                     .translated(HashCommands.COMMANDS)
                     .called(StringParts.COMMANDS, StringParts::new)
+                    .called(HyperLogLogs.COMMANDS, HyperLogLogs::new)
                     .called(KeyCommands.COMMANDS, KeyCommands::new)
                     .called(HashCalls.COMMANDS, HashCalls::new)
                     .called(Lists.COMMANDS, Lists::new)

@@ -20,10 +20,10 @@ import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.type.HashPages;
 import dev.quorate.kv.type.Hashes;
+import dev.quorate.kv.type.KeyCounting;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
-import dev.quorate.types.VShardSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,11 +102,14 @@ final class KvQueries {
                                     form,
                                     Math.max(logMicros, nowMicros)));
             case Size() -> new Reply.Int(keys.status().keys());
-            case KvQuery.Count count -> pages.count(count);
+            case KvQuery.Count count -> new KeyCounting(keys).count(count);
             case KvQuery.Page page -> pages.page(page, logMicros);
-            case KvQuery.Random(VShardSet vshards, long seed) ->
-                    pages.random(vshards, seed, logMicros);
-            case KvQuery.Changes _, KvQuery.Follow _, KvQuery.Messages _, KvQuery.Events _ ->
+            case KvQuery.Random random -> pages.random(random, logMicros);
+            case KvQuery.Changes _,
+                    KvQuery.Follow _,
+                    KvQuery.Messages _,
+                    KvQuery.LastMessage _,
+                    KvQuery.Events _ ->
                     throw new IllegalStateException("changes are answered from the history");
         };
     }

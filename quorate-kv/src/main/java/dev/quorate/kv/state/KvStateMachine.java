@@ -38,6 +38,7 @@ import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
@@ -201,7 +202,11 @@ public final class KvStateMachine implements TransactionalStateMachine {
         } else if (ShardRows.isCommand(command.command())) {
             result = ShardRows.execute(command.command(), keys, changes, sweepMax);
         } else if (!command.command().isEmpty()) {
-            result = ReplyCodec.encode(execute(command));
+            Reply reply = execute(command);
+            result =
+                    changes.hasPublished() && keys.semantics().version() >= ClusterVersion.V4
+                            ? ReplyCodec.encodePublished(reply)
+                            : ReplyCodec.encode(reply);
         }
         Bytes name = command.rememberAs();
         if (name != null) {

@@ -11,6 +11,7 @@ import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.CommandTip;
+import dev.quorate.kv.request.InTransaction;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class StatelessCommands {
     public static final CommandDefinition<Handler> ECHO =
             CONNECTION
                     .command("echo", 2, LOADING, STALE, FAST)
+                    .inTransaction(InTransaction.QUEUED)
                     .since(V2)
                     .doc("1.0.0", "O(1)", "Returns its argument.")
                     .runs((request, _) -> echo(request));
@@ -44,6 +46,7 @@ public final class StatelessCommands {
                     .command("ping", -1, FAST)
                     .tips(CommandTip.ALL_SHARDS, CommandTip.ALL_SUCCEEDED)
                     .forSubscribers()
+                    .inTransaction(InTransaction.QUEUED)
                     .since(V2)
                     .doc("1.0.0", "O(1)", "Returns PONG, or its argument.")
                     .runs((request, _) -> ping(request));
@@ -51,6 +54,7 @@ public final class StatelessCommands {
     /// `TIME`.
     public static final CommandDefinition<Handler> TIME =
             SERVER.command("time", 1, LOADING, STALE, FAST)
+                    .inTransaction(InTransaction.QUEUED)
                     .since(V2)
                     .doc("2.6.0", "O(1)", "Returns the time of the node.")
                     .runs((_, micros) -> time(micros));

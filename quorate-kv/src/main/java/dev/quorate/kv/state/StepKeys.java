@@ -81,6 +81,7 @@ public final class StepKeys {
                     KvQuery.Follow _,
                     KvQuery.Changes _,
                     KvQuery.Messages _,
+                    KvQuery.LastMessage _,
                     KvQuery.Events _ ->
                     List.of();
         };
@@ -168,6 +169,7 @@ public final class StepKeys {
     static SlotSet slotsOf(KvQuery query) {
         return switch (query) {
             case KvQuery.Size _ -> SlotSet.ALL;
+            case KvQuery.LastMessage(int slot) -> named(slot);
             case KvQuery.Count count -> whole(count.vshards());
             case KvQuery.Page page -> whole(page.vshards());
             case KvQuery.Random random -> whole(random.vshards());

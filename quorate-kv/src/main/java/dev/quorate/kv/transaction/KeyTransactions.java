@@ -49,10 +49,12 @@ public final class KeyTransactions {
 
     /// Executes consecutive requests of a connection, in order.
     ///
+    /// @param published runs before the result if they have published, in the group of the first
+    ///   slot
     /// @return the replies to the first requests, at least one; the others were not executed. Fails
     ///   as [TransactionRunner#run]
-    public CompletableFuture<List<Reply>> run(List<SlotRequest> requests) {
-        boolean isRead = requests.size() == 1 && StepKeys.isReadOnly(requests.getFirst().step());
+    public CompletableFuture<List<Reply>> run(List<SlotRequest> requests, Runnable published) {
+        boolean isRead = requests.stream().map(SlotRequest::step).allMatch(StepKeys::isReadOnly);
         var first = start(requests, isRead ? Mode.READ : Mode.SHARED);
         CompletableFuture<List<Reply>> replies = GivingUp.on(first, new CompletableFuture<>());
         var _ =
@@ -60,10 +62,10 @@ public final class KeyTransactions {
                     // the size of a shared commit is not this request's fault
                     if (failure == null
                             ? results.isEmpty()
-                            : !isRead && hasCode(failure, Code.INVALID)) {
-                        runAlone(requests.getFirst(), replies);
+                            : (!isRead || requests.size() > 1) && hasCode(failure, Code.INVALID)) {
+                        runAlone(requests.getFirst(), replies, published);
                     } else if (failure == null) {
-                        replies.complete(repliesOf(requests, results));
+                        replies.complete(repliesOf(requests, results, published));
                     } else {
                         replies.completeExceptionally(failure);
                     }
@@ -71,12 +73,13 @@ public final class KeyTransactions {
         return replies;
     }
 
-    private void runAlone(SlotRequest request, CompletableFuture<List<Reply>> replies) {
+    private void runAlone(
+            SlotRequest request, CompletableFuture<List<Reply>> replies, Runnable published) {
         var _ =
                 start(List.of(request), Mode.ALONE)
                         .whenComplete((results, failure) -> {
                             if (failure == null) {
-                                replies.complete(repliesOf(List.of(request), results));
+                                replies.complete(repliesOf(List.of(request), results, published));
                             } else if (hasCode(failure, Code.TIMEOUT)) {
                                 replies.complete(
                                         List.of(
@@ -104,7 +107,11 @@ public final class KeyTransactions {
                 : failure;
     }
 
-    private List<Reply> repliesOf(List<SlotRequest> requests, List<StoreWorkspace.Result> results) {
+    private List<Reply> repliesOf(
+            List<SlotRequest> requests, List<StoreWorkspace.Result> results, Runnable published) {
+        if (results.stream().anyMatch(StoreWorkspace.Result::hasPublished)) {
+            published.run();
+        }
         List<Reply> replies = new ArrayList<>(results.size());
         for (int i = 0; i < results.size(); i++) {
             scripts.ran(requests.get(i).step(), results.get(i).usedOtherSlots());

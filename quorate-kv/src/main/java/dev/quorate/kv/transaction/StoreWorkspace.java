@@ -39,7 +39,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// The result of a request.
     ///
     /// @param usedOtherSlots whether it has used a slot that it does not name
-    record Result(Reply reply, boolean usedOtherSlots) {}
+    record Result(Reply reply, boolean usedOtherSlots, boolean hasPublished) {}
 
     private record Report(int slot, KeyChanges.Feed feed, Change change) {}
 
@@ -90,6 +90,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         usedOtherSlots = false;
         needsStaging = false;
         Reply reply = StepExecutor.execute(keys, request.step(), micros);
+        boolean hasPublished = changes.hasPublished();
         if (request.step() instanceof Step.Change) {
             hasUnsaved = true;
             for (KeyChanges.Feed feed : FEEDS) {
@@ -104,7 +105,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
                 }
             }
         }
-        return needsStaging ? null : new Result(reply, usedOtherSlots);
+        return needsStaging ? null : new Result(reply, usedOtherSlots, hasPublished);
     }
 
     /// Whether the present job has written so much that its further requests should wait.

@@ -124,7 +124,12 @@ public final class ShardRows {
             case KvQuery.Changes q -> q.key().isEmpty() ? List.of() : of(q.key());
             case KvQuery.Call q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
             case KvQuery.RunScript q -> List.of(KeySlot.vshardOfSlot(q.call().slot()));
-            case KvQuery.Size _, KvQuery.Count _, KvQuery.Messages _, KvQuery.Events _ -> List.of();
+            case KvQuery.Size _,
+                    KvQuery.Count _,
+                    KvQuery.Messages _,
+                    KvQuery.LastMessage _,
+                    KvQuery.Events _ ->
+                    List.of();
         };
     }
 

@@ -17,6 +17,7 @@ import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.List;
 
@@ -24,6 +25,13 @@ import java.util.List;
 public final class KeyCommands {
     private static final CommandFamily<CallHandler<KeyCommands>> GENERIC =
             new CommandFamily<>(CommandGroup.GENERIC);
+
+    /// What a row takes beside its name and value.
+    private static final long ROW_BYTES = 28;
+
+    private static final long SAMPLES = 5;
+    private static final long SAMPLES_MAX = 1_000;
+    private static final long SAMPLE_BYTES_MAX = 8 << 20;
 
     /// The definitions of these commands.
     public static final List<CommandDefinition<CallHandler<KeyCommands>>> COMMANDS =
@@ -35,6 +43,16 @@ public final class KeyCommands {
                             .doc("6.2.0", "O(N)", "Copies a key to another.")
                             .differs(Differences.STORING)
                             .runs(KeyCommands::copy),
+                    new CommandFamily<CallHandler<KeyCommands>>(CommandGroup.SERVER)
+                            .read("memory", -3)
+                            .key(2)
+                            .subcommands("doctor help malloc-stats purge stats usage")
+                            .since(ClusterVersion.V4)
+                            .doc("4.0.0", "O(1)", "Estimates the size of a key.")
+                            .differs(
+                                    "Only USAGE, which is the uncompressed size on disk; at most"
+                                        + " 1,000 SAMPLES.")
+                            .runs(KeyCommands::usage),
                     GENERIC.read("object", -3)
                             .key(2)
                             .subcommands("encoding freq help idletime refcount")
@@ -162,6 +180,38 @@ public final class KeyCommands {
         }
         keys.put(to, new ElementCopy(call, from, cell).under(to, now));
         return ONE;
+    }
+
+    /// `MEMORY USAGE key [SAMPLES count]`.
+    private Reply usage() {
+        if (!words.has("usage")) {
+            throw new RefusedWrite("ERR unknown subcommand. Only MEMORY USAGE is supported.");
+        }
+        Bytes key = words.next();
+        long wanted = words.has("samples") ? words.atLeast(0, "ERR syntax error") : SAMPLES;
+        words.end();
+        Cell cell = keys.live(key, now);
+        if (cell == null) {
+            return Reply.NIL;
+        }
+        long most = wanted == 0 ? SAMPLES_MAX : Math.min(wanted, SAMPLES_MAX);
+        long[] sample = {0, 0};
+        if (cell.isCollection()) {
+            keys.visitFields(
+                    key,
+                    cell,
+                    Bytes.EMPTY,
+                    (name, value) -> {
+                        sample[1] += ROW_BYTES + name.length() + value.length();
+                        return ++sample[0] < most && sample[1] < SAMPLE_BYTES_MAX;
+                    });
+        }
+        long rows = sample[0] == 0 ? 0 : cell.fields() * (cell.kind() == Cell.SORTED_SET ? 2 : 1);
+        return new Reply.Int(
+                ROW_BYTES
+                        + key.length()
+                        + cell.value().length()
+                        + rows * sample[1] / Math.max(1, sample[0]));
     }
 
     private Reply describe() {

@@ -7,12 +7,11 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.shard.ShardRow;
+import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,7 @@ public final class KeyPages {
             Bytes marked = marks.get(position(first, page.mark()));
             if (marked == null) {
                 Search search = new Search(page.mark());
-                keys.visit(first, from, search);
+                visit(keys, page.database(), first, from, search);
                 if (search.found == null && search.isFull()) {
                     return new KeyPage(first, search.last, true, search.rows, List.of()).toReply();
                 }
@@ -63,39 +62,36 @@ public final class KeyPages {
         Glob glob = page.pattern().isEmpty() ? null : new Glob(page.pattern());
         Visit visit =
                 new Visit(Math.clamp(page.rowsMax(), 1, ROWS_MAX), logMicros, glob, page.type());
-        KeyPage answer = visit.run(page.vshards(), from);
+        KeyPage answer = visit.run(page.vshards(), page.database(), from);
         if (answer.next() >= 0) {
             marks.put(position(answer.next(), KeyPage.mark(answer.last())), answer.last());
         }
         return answer.toReply();
     }
 
-    /// Counts keys without the copies of vShards that are arriving or being removed.
-    public Reply count(KvQuery.Count query) {
-        BitSet counted = query.vshards().toBitSet();
-        BitSet others = new BitSet();
-        keys.visitShardRows((row, leftover) -> {
-            switch (row.state()) {
-                case OWNED, FROZEN -> others.set(row.vshard().value());
-                case RECEIVING, AWAY -> {
-                    counted.clear(row.vshard().value());
-                    others.set(
-                            row.vshard().value(),
-                            row.state() == ShardRow.State.RECEIVING || !leftover.isEmpty());
-                }
-                case PAUSED, UNCHANGED -> {}
-            }
-        });
-        others.andNot(counted);
-        long count = query.isAll() ? keys.status().keys() - keysOf(others) : keysOf(counted);
-        return new Reply.Int(count);
-    }
-
-    private long keysOf(BitSet vshards) {
-        long[] count = {0};
-        vshards.stream()
-                .forEach(vshard -> keys.visit(vshard, Bytes.EMPTY, (_, _) -> ++count[0] > 0));
-        return count[0];
+    /// Visits the stored keys of one database, or of all for null, like [Keyspace#visit].
+    static void visit(
+            Keyspace keys,
+            @Nullable Database database,
+            int vshard,
+            Bytes from,
+            Keyspace.KeyVisitor visitor) {
+        if (database == null) {
+            keys.visit(vshard, from, visitor);
+            return;
+        }
+        boolean[] hasLeft = {false};
+        Bytes first = database.stored(Bytes.EMPTY);
+        keys.visit(
+                vshard,
+                Bytes.compareUnsigned(from, first) < 0 ? first : from,
+                (key, row) -> {
+                    hasLeft[0] = !Database.of(key).equals(database);
+                    return !hasLeft[0] && visitor.key(key, row);
+                });
+        if (hasLeft[0] && database.isFirst()) {
+            keys.visit(vshard, Database.OTHERS_END, visitor);
+        }
     }
 
     /// Removes keys, as many as one log entry may.
@@ -103,38 +99,41 @@ public final class KeyPages {
         // the scan does not include unwritten changes
         keys.write();
         Visit visit = new Visit(Math.clamp(clear.max(), 1, ROWS_MAX), logMicros, null, Bytes.EMPTY);
-        KeyPage page = visit.run(clear.vshards(), clear.from());
+        KeyPage page = visit.run(clear.vshards(), clear.database(), clear.from());
         page.keys().forEach(keys::remove);
         return new KeyPage(page.next(), page.last(), false, page.visited(), List.of()).toReply();
     }
 
     /// Finds a random key: every key can be found, but those with rare prefixes more often.
-    public Reply random(VShardSet vshards, long seed, long logMicros) {
-        SplittableRandom random = new SplittableRandom(seed);
+    public Reply random(KvQuery.Random query, long logMicros) {
+        VShardSet vshards = query.vshards();
+        SplittableRandom random = new SplittableRandom(query.seed());
         int start = Math.max(0, vshards.next(random.nextInt(VShardId.COUNT)));
         for (int v = vshards.next(start); v >= 0; v = vshards.next(v + 1)) {
-            Bytes key = random(v, random, logMicros);
+            Bytes key = random(query.database(), v, random, logMicros);
             if (key != null) {
-                return new Reply.Bulk(key);
+                return new Reply.Bulk(Database.named(key));
             }
         }
         for (int v = vshards.next(0); v >= 0 && v < start; v = vshards.next(v + 1)) {
-            Bytes key = random(v, random, logMicros);
+            Bytes key = random(query.database(), v, random, logMicros);
             if (key != null) {
-                return new Reply.Bulk(key);
+                return new Reply.Bulk(Database.named(key));
             }
         }
         return Reply.NIL;
     }
 
     /// Chooses a random byte at each position, as far as keys with such a prefix exist.
-    private @Nullable Bytes random(int vshard, SplittableRandom random, long logMicros) {
-        Bytes key = firstFrom(vshard, Bytes.EMPTY, logMicros);
-        for (int i = 0; key != null && i < key.length() && i < RANDOM_DEPTH; i++) {
+    private @Nullable Bytes random(
+            Database database, int vshard, SplittableRandom random, long logMicros) {
+        Bytes key = firstFrom(database, vshard, Bytes.EMPTY, logMicros);
+        int start = database.stored(Bytes.EMPTY).length();
+        for (int i = start; key != null && i < key.length() && i < start + RANDOM_DEPTH; i++) {
             byte[] probe = new byte[i + 1];
             key.asBuffer().get(probe, 0, i);
             probe[i] = (byte) random.nextInt(256);
-            Bytes next = firstFrom(vshard, Bytes.wrap(probe), logMicros);
+            Bytes next = firstFrom(database, vshard, Bytes.wrap(probe), logMicros);
             if (next != null
                     && next.length() >= i
                     && next.asBuffer().limit(i).equals(key.asBuffer().limit(i))) {
@@ -144,10 +143,10 @@ public final class KeyPages {
         return key;
     }
 
-    private @Nullable Bytes firstFrom(int vshard, Bytes from, long logMicros) {
+    private @Nullable Bytes firstFrom(Database database, int vshard, Bytes from, long logMicros) {
         Visit visit = new Visit(1, logMicros, null, Bytes.EMPTY);
         visit.liveOnly = true;
-        keys.visit(vshard, from, visit);
+        visit(keys, database, vshard, from, visit);
         return visit.found.isEmpty() ? null : visit.found.getFirst();
     }
 
@@ -204,10 +203,10 @@ public final class KeyPages {
             this.type = type;
         }
 
-        KeyPage run(VShardSet vshards, Bytes start) {
+        KeyPage run(VShardSet vshards, @Nullable Database database, Bytes start) {
             Bytes from = start;
             for (int v = vshards.next(0); v >= 0; v = vshards.next(v + 1)) {
-                keys.visit(v, from, this);
+                visit(keys, database, v, from, this);
                 from = Bytes.EMPTY;
                 if (isFull()) {
                     return new KeyPage(v, last, false, rows, found);
@@ -224,7 +223,7 @@ public final class KeyPages {
             last = key;
             if (live
                     && (type.isEmpty() || type.equals(Cell.typeOf(row)))
-                    && (glob == null || glob.matches(key))) {
+                    && (glob == null || glob.matches(Database.named(key)))) {
                 found.add(key);
             }
             return !isFull();

@@ -33,8 +33,8 @@ public final class Publications {
                                     "O(N)",
                                     "Sends a message to the subscribers of a channel.")
                             .differs(
-                                    "Returns the number of receivers on this node, and 0 in scripts"
-                                            + " and transactions.")
+                                    "Counts the receivers of all nodes on the plain port, otherwise"
+                                        + " those of this node. In scripts it returns 0.")
                             .runs(on -> on.publish(/* isSharded= */ false)),
                     PUBSUB.command("spublish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
                             .key(1)
@@ -45,8 +45,8 @@ public final class Publications {
                                     "O(N)",
                                     "Sends a message to the subscribers of a shard channel.")
                             .differs(
-                                    "Returns the number of receivers on this node, and 0 in scripts"
-                                            + " and transactions.")
+                                    "Counts the receivers of all nodes on the plain port, otherwise"
+                                        + " those of this node. In scripts it returns 0.")
                             .runs(on -> on.publish(/* isSharded= */ true)));
 
     private final Invocation call;

@@ -8,6 +8,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -230,7 +231,10 @@ class UsersTest {
                     @Override
                     public void listen(Runnable listener) {}
                 };
-        List<Users> nodes = List.of(new Users(late, () -> {}), new Users(late, () -> {}));
+        List<Users> nodes =
+                List.of(
+                        new Users(late, Bytes.EMPTY, () -> {}),
+                        new Users(late, Bytes.EMPTY, () -> {}));
         List<CompletableFuture<Void>> changes = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             List<String> rule = List.of("~key" + i);
@@ -245,7 +249,8 @@ class UsersTest {
                     }));
         }
         changes.forEach(CompletableFuture::join);
-        assertThat(new Users(late, () -> {}).all().get("app").root().keys()).hasSize(100);
+        assertThat(new Users(late, Bytes.EMPTY, () -> {}).all().get("app").root().keys())
+                .hasSize(100);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.kv.command.KvWrite.Answer;
 import dev.quorate.kv.command.KvWrite.Bound;
 import dev.quorate.kv.command.KvWrite.Condition;
+import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardSet;
@@ -48,7 +49,8 @@ class CodecTest {
                     new KvWrite.HashDelete(A, List.of(B)),
                     new KvWrite.HashIncrement(A, B, -1),
                     new KvWrite.RunScript(new ScriptCall(7, B, List.of(A), List.of(B), 5, A)),
-                    new KvWrite.Clear(VSHARDS, A, 1_000));
+                    new KvWrite.Clear(VSHARDS, A, 1_000),
+                    new KvWrite.Clear(VSHARDS, A, 1_000, Database.FIRST));
 
     private static final List<KvQuery> QUERIES =
             List.of(
@@ -59,8 +61,10 @@ class CodecTest {
                     new KvQuery.Range(A, -3, Long.MAX_VALUE),
                     new KvQuery.Type(A),
                     new KvQuery.ExpiryOf(A, KvQuery.Form.AT_MILLIS),
-                    new KvQuery.Page(VSHARDS, A, 5, 10, B, A),
-                    new KvQuery.Random(VSHARDS, -1),
+                    new KvQuery.Page(VSHARDS, A, 5, 10, B, A, Database.FIRST),
+                    new KvQuery.Page(VSHARDS, A, 5, 10, B, A, new Database(15)),
+                    new KvQuery.LastMessage(7),
+                    new KvQuery.Random(VSHARDS, -1, new Database(1)),
                     new KvQuery.RunScript(
                             new ScriptCall(7, B, List.of(), List.of(B), 5, Bytes.EMPTY)),
                     new KvQuery.Fields(A, List.of(B), KvQuery.FieldForm.LENGTH),

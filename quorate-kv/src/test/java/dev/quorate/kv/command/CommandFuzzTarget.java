@@ -1,6 +1,7 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.fuzz.FuzzTarget;
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
 import dev.quorate.types.Bytes;
@@ -101,8 +102,15 @@ enum CommandFuzzTarget implements FuzzTarget {
             List<KvQuery> queries =
                     List.of(
                             new KvQuery.Get(key),
-                            new KvQuery.Page(new VShardSet(key), key, 0, 10, key, Bytes.EMPTY),
-                            new KvQuery.Random(new VShardSet(key), 1),
+                            new KvQuery.Page(
+                                    new VShardSet(key),
+                                    key,
+                                    0,
+                                    10,
+                                    key,
+                                    Bytes.EMPTY,
+                                    new Database(1)),
+                            new KvQuery.Random(new VShardSet(key), 1, Database.FIRST),
                             new KvQuery.Fields(key, List.of(key), KvQuery.FieldForm.VALUES),
                             new KvQuery.Hash(key, KvQuery.HashForm.ALL),
                             new KvQuery.GetMany(List.of(key, key)),

@@ -109,9 +109,8 @@ class DataCommandsTest {
             + " [:2] ; WATCH {t}a -> +OK ; INCR {t}a -> :3 ; MULTI -> +OK ; INCR {t}a -> +QUEUED ;"
             + " EXEC -> (none) ; GET {t}a -> 3 ; WATCH {t}a -> +OK ; INCR {t}a -> :4 ; UNWATCH ->"
             + " +OK ; MULTI -> +OK ; INCR {t}a -> +QUEUED ; EXEC -> [:5]",
-        "SET {t}a 1 -> +OK ; WATCH {t}a -> +OK ; INCR {t}a -> :2 ; MULTI -> +OK ; UNWATCH -> -ERR"
-            + " unwatch is not allowed in a transaction ; INCR {t}a -> +QUEUED ; EXEC -> -EXECABORT"
-            + " Transaction discarded because of previous errors. ; GET {t}a -> 2",
+        "SET {t}a 1 -> +OK ; WATCH {t}a -> +OK ; INCR {t}a -> :2 ; MULTI -> +OK ; UNWATCH ->"
+                + " +QUEUED ; INCR {t}a -> +QUEUED ; EXEC -> (none) ; GET {t}a -> 2",
         "HSETNX {t}h a 1 -> :1 ; HSETNX {t}h a 2 -> :0 ; HMSET {t}h a 5 -> +OK ; HINCRBY {t}h a -7"
             + " -> :-2 ; HINCRBY {t}h n 1 -> :1 ; HSET {t}h s x -> :1 ; HINCRBY {t}h s 1 -> -ERR"
             + " hash value is not an integer ; HDEL {t}h a x a -> :1 ; HLEN {t}h -> :2 ; HDEL {t}h"

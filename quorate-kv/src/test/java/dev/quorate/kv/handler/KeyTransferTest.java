@@ -136,7 +136,7 @@ class KeyTransferTest {
             assertThat(read(value, "b")).isEqualTo(read(value, "a"));
         }
         assertThat(plain.call("COPY none b")).isEqualTo(":0");
-        assertThat(plain.call("COPY a b DB 1")).startsWith("-ERR ");
+        assertThat(plain.call("COPY a b DB 16")).startsWith("-ERR ");
         assertThat(plain.call("COPY a b X")).isEqualTo("-ERR syntax error");
     }
 

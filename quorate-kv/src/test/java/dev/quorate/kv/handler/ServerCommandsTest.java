@@ -33,7 +33,7 @@ class ServerCommandsTest {
 
     @Test
     void helloSelectsTheProtocol() throws IOException {
-        assertThat(client.call("HELLO")).startsWith("[server, redis, version, 7.4.0, proto, :2,");
+        assertThat(client.call("HELLO")).startsWith("[server, redis, version, 7.2.0, proto, :2,");
         assertThat(client.call("HELLO 4")).isEqualTo("-NOPROTO unsupported protocol version");
         assertThat(client.call("HELLO x"))
                 .isEqualTo("-ERR Protocol version is not an integer or out of range");
@@ -203,7 +203,7 @@ class ServerCommandsTest {
         client.call("GET a");
         String info = client.call("INFO");
         assertThat(info)
-                .contains("# Server\r\nredis_version:7.4.0\r\n")
+                .contains("# Server\r\nredis_version:7.2.0\r\n")
                 .contains("redis_mode:cluster")
                 .contains("tcp_port:" + server.address().getPort())
                 .contains("connected_clients:1")

@@ -38,7 +38,7 @@ class ShardOrderTest {
         }
 
         @Override
-        public boolean isWrite() {
+        public boolean isExclusive() {
             return name.startsWith("w");
         }
 
@@ -55,9 +55,9 @@ class ShardOrderTest {
 
     private int send(Iterator<Named> waiting, int most) {
         List<Named> request = new ArrayList<>(List.of(waiting.next()));
-        while (request.getFirst().isWrite() && waiting.hasNext() && request.size() < most) {
+        while (request.getFirst().isExclusive() && waiting.hasNext() && request.size() < most) {
             Named next = waiting.next();
-            if (!next.isWrite()) {
+            if (!next.isExclusive()) {
                 break;
             }
             request.add(next);

@@ -69,7 +69,7 @@ class PlainClientsTest {
         assertThat(client.call("INFO"))
                 .contains("redis_mode:standalone", "cluster_enabled:0", "role:master");
         assertThat(client.call("CONFIG GET cluster-enabled")).isEqualTo("[cluster-enabled, no]");
-        assertThat(client.call("SELECT 1")).isEqualTo("-ERR DB index is out of range");
+        assertThat(client.call("SELECT 16")).isEqualTo("-ERR DB index is out of range");
         for (String command : new String[] {"CLUSTER SLOTS", "READONLY", "READWRITE", "ASKING"}) {
             assertThat(client.call(command))
                     .isEqualTo("-ERR This instance has cluster support disabled");

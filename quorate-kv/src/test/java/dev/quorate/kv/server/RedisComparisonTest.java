@@ -129,6 +129,7 @@ class RedisComparisonTest {
                 "sets",
                 "sorted sets",
                 "streams",
+                "hyperloglogs",
                 "transactions",
                 "across slots",
                 "all"
@@ -169,7 +170,8 @@ class RedisComparisonTest {
         forms.forEach((name, some) -> {
             boolean isWanted =
                     switch (type) {
-                        case "all" -> !name.matches("transactions|across slots|.* by name");
+                        case "all" ->
+                                !name.matches("hyperloglogs|transactions|across slots|.* by name");
                         case "transactions" -> name.matches("transactions|hashes|lists|sets");
                         default -> name.equals(type);
                     };

@@ -170,6 +170,18 @@ public enum SettingKey {
             "",
             "listen address on which Redis Cluster clients read from this node's replicas (TCP);"
                     + " they see it as another node, which is a replica"),
+    REDIS_ORDER(
+            "redis.order",
+            SettingType.ORDER,
+            "connection",
+            "order of pipelined commands on redis.plain: that of the connection, as in Redis, or"
+                + " only within each vShard, which is faster"),
+    REDIS_PASSWORD_FILE(
+            "redis.password-file",
+            SettingType.FILE,
+            "",
+            "file with the password of the Redis user default, until ACL SETUSER changes that"
+                + " user"),
     REDIS_READS(
             "redis.reads",
             SettingType.CONSISTENCY,

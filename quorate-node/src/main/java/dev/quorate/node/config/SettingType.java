@@ -24,6 +24,7 @@ enum SettingType {
     ENGINE("rocksdb or memory"),
     TRANSPORT("quic or tcp"),
     CONSISTENCY("linearizable or lease"),
+    ORDER("connection or vshard"),
     ADMISSION("refuse or last-known"),
     FRESHNESS("local, lease, linearizable, or a maximum age such as 10s"),
     PORT("a port from 0 to 65535"),
@@ -61,6 +62,7 @@ enum SettingType {
                                     .allMatch(SettingType::isListedAddress);
             case ENGINE -> text.equals("rocksdb") || text.equals("memory");
             case TRANSPORT -> text.equals("quic") || text.equals("tcp");
+            case ORDER -> text.equals("connection") || text.equals("vshard");
             case ADMISSION -> text.equals("refuse") || text.equals("last-known");
             case CONSISTENCY -> text.equals("linearizable") || text.equals("lease");
             case FRESHNESS -> text.equals("local") || CONSISTENCY.accepts(text) || isDuration(text);
@@ -75,7 +77,7 @@ enum SettingType {
     String normalized(String text) {
         String value = text.strip();
         return switch (this) {
-            case INTERVAL, ENGINE, TRANSPORT, ADMISSION, CONSISTENCY, FRESHNESS ->
+            case INTERVAL, ENGINE, TRANSPORT, ORDER, ADMISSION, CONSISTENCY, FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
             case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
         };

@@ -1,0 +1,97 @@
+package dev.quorate.kv.handler;
+
+import static dev.quorate.kv.handler.CommandPlanner.replying;
+import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.kv.request.CommandFlag.LOADING;
+import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.kv.request.CommandFlag.STALE;
+
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.handler.CommandPlanner.Call;
+import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandFamily;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.Database;
+import dev.quorate.kv.request.InTransaction;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// The commands that name a database.
+final class DatabaseCommands {
+    /// The definitions of these commands.
+    static final List<CommandDefinition<CommandPlanner>> COMMANDS =
+            List.of(
+                    new CommandFamily<CommandPlanner>(CommandGroup.CONNECTION)
+                            .command("select", 2, LOADING, STALE, FAST)
+                            .inTransaction(InTransaction.QUEUED)
+                            .doc("1.0.0", "O(1)", "Chooses the database.")
+                            .differs("See [databases](#databases).")
+                            .runs(replying(DatabaseCommands::select)),
+                    new CommandFamily<CommandPlanner>(CommandGroup.GENERIC)
+                            .write("move", 3, NOSCRIPT, FAST)
+                            .key(1)
+                            .doc("1.0.0", "O(N)", "Moves a key to another database.")
+                            .differs(
+                                    "Works like RENAMENX between slots, and has its events. Not in"
+                                        + " scripts.")
+                            .runs(DatabaseCommands::move));
+
+    private DatabaseCommands() {}
+
+    private static Reply select(Call call) throws RefusedException {
+        call.session().select(parse(call, call.request().get(1), "SELECT"));
+        return Reply.OK;
+    }
+
+    private static Database parse(Call call, Bytes word, String command) throws RefusedException {
+        if (call.server().role() != ListenerRole.PLAIN && !word.equals(Bytes.utf8("0"))) {
+            throw RefusedException.because("ERR " + command + " is not allowed in cluster mode");
+        }
+        Database database = Database.parse(word);
+        if (!database.isFirst() && !call.server().route().spansSlots()) {
+            throw RefusedException.because(
+                    "ERR DB index is out of range: databases 1 to 15 need cluster version 4;"
+                        + " upgrade all nodes");
+        }
+        return database;
+    }
+
+    private static Plan move(Call call) throws RefusedException {
+        Bytes from = call.request().get(1);
+        Bytes to = parse(call, call.request().get(2), "MOVE").stored(Database.named(from));
+        if (from.equals(to)) {
+            throw RefusedException.because("ERR source and destination objects are the same");
+        }
+        call.session()
+                .mapReply(reply ->
+                        reply.equals(new Reply.Failure("ERR no such key"))
+                                ? new Reply.Int(0)
+                                : reply);
+        List<Bytes> renaming = List.of(Bytes.utf8("renamenx"), from, to);
+        CommandSpec spec = Objects.requireNonNull(DataRequests.find(renaming.getFirst()));
+        return call.server().data().plan(new Call(call.server(), call.session(), spec, renaming));
+    }
+
+    /// Replaces the option `DB` of `COPY` by the stored name of the target.
+    static List<Bytes> withoutDatabase(Call call) throws RefusedException {
+        List<Bytes> request = new ArrayList<>(call.request());
+        for (int i = 3; i + 1 < request.size() && call.server().route().spansSlots(); ) {
+            if (CommandSpec.lower(request.get(i)).equals("db")) {
+                request.set(
+                        2,
+                        Database.parse(request.get(i + 1)).stored(Database.named(request.get(2))));
+                request.subList(i, i + 2).clear();
+            } else {
+                i++;
+            }
+        }
+        return request;
+    }
+}

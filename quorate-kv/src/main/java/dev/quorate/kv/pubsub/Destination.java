@@ -1,0 +1,46 @@
+package dev.quorate.kv.pubsub;
+
+import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.StepKeys;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The channel of a message.
+///
+/// @param topic [Topic#CHANNEL] or [Topic#SHARD_CHANNEL]
+public record Destination(Topic topic, Bytes channel) {
+    /// The channel of a step that is `PUBLISH` or `SPUBLISH`; otherwise null.
+    public static @Nullable Destination of(KvWrite.Step step) {
+        DataCall call = StepKeys.callOf(step);
+        CommandSpec spec = call == null ? null : DataRequests.specOf(call);
+        return call == null || spec == null || spec.group() != CommandGroup.PUBSUB
+                ? null
+                : new Destination(
+                        spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL, call.words().get(1));
+    }
+
+    /// The reply to a command or to `EXEC`, with the number of receivers for each message.
+    public static Reply withReceivers(
+            KvWrite.Step step, Reply reply, Map<Destination, Long> receivers) {
+        if (step instanceof KvWrite.Step.Change(KvWrite.Transaction all)
+                && reply instanceof Reply.Sequence(List<Reply> replies)) {
+            return new Reply.Sequence(
+                    IntStream.range(0, replies.size())
+                            .mapToObj(i ->
+                                    withReceivers(all.steps().get(i), replies.get(i), receivers))
+                            .toList());
+        }
+        Destination own = of(step);
+        return own != null && reply instanceof Reply.Int
+                ? new Reply.Int(receivers.getOrDefault(own, 0L))
+                : reply;
+    }
+}

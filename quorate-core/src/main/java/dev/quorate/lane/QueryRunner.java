@@ -96,8 +96,10 @@ final class QueryRunner {
         if (changed.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        if (now.nanos() - repeatAtNanos < 0) {
-            return repeatAtNanos - now.nanos();
+        // before the first repetition the difference is arbitrary, since the clock may be negative
+        long leftNanos = repeatAtNanos - now.nanos();
+        if (leftNanos > 0 && leftNanos <= REPEAT_NANOS) {
+            return leftNanos;
         }
         repeatAtNanos = now.nanos() + REPEAT_NANOS;
         for (GroupId group : List.copyOf(changed)) {

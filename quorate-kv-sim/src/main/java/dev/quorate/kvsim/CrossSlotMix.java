@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 /// Random calls whose keys are in several slots, and plain commands on the same keys.
 final class CrossSlotMix {
     /// Two slots of one vShard, and one of each other.
-    private static final List<String> TAGS =
-            Stream.of(0, 1, 16, 32, 48).map(CrossSlotMix::tag).toList();
+    static final List<String> TAGS = Stream.of(0, 1, 16, 32, 48).map(CrossSlotMix::tag).toList();
 
     /// `@` begins a key of any slot, `N` is a new number, `T` a time to live; `;` separates the
     /// commands of a transaction.

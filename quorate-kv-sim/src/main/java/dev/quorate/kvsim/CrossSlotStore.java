@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeEffect;
+import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The store with clients of the plain port, whose calls are recorded in a [SerialHistory].
@@ -31,6 +33,7 @@ final class CrossSlotStore extends SimProgram {
 
     final SerialHistory history = new SerialHistory();
     private final CrossSlotMix mix;
+    private final MessageClients messages;
     private final StoreMachine.Sizes sizes;
     private final CommandOrder order;
     private final int pipelineMax;
@@ -45,6 +48,7 @@ final class CrossSlotStore extends SimProgram {
         order = random.chance(0.75) ? CommandOrder.CONNECTION : CommandOrder.VSHARD;
         // commands without an order multiply the orders to search
         pipelineMax = order == CommandOrder.CONNECTION ? 6 : 3;
+        messages = new MessageClients(this, this::connect, isCalm);
         mix = new CrossSlotMix(random);
         sizes =
                 new StoreMachine.Sizes(
@@ -52,10 +56,28 @@ final class CrossSlotStore extends SimProgram {
     }
 
     void startClients() {
+        if (order == CommandOrder.CONNECTION && random.nextBoolean()) {
+            repeat(Duration.ofMillis(60), messages::act);
+        }
         for (int left = 2 + random.nextInt(3); left > 0; left--) {
             callers.add(new Caller());
             repeat(Duration.ofMillis(random.pick(List.of(30, 100))), callers.getLast()::burst);
         }
+    }
+
+    private RespChannel connect(StoreProcess process) {
+        return new RespChannel(Objects.requireNonNull(listeners.get(process)));
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        var _ =
+                process.startQueries(
+                        QueryLimits.of(256, 1 << 20, 0),
+                        process.node.newTransactionClient(this::create));
+        listeners.put(
+                process,
+                RespChannel.listener(process.node, ListenerRole.PLAIN, VALUE_BYTES, order));
     }
 
     /// Reads and deletes all keys.
@@ -84,16 +106,7 @@ final class CrossSlotStore extends SimProgram {
             StoreProcess any = process == null ? anyProcess() : null;
             if (any != null && any.node.version() >= ClusterVersion.V4) {
                 process = any;
-                channel =
-                        new RespChannel(
-                                listeners.computeIfAbsent(
-                                        any,
-                                        _ ->
-                                                RespChannel.listener(
-                                                        any.node,
-                                                        ListenerRole.PLAIN,
-                                                        VALUE_BYTES,
-                                                        order)));
+                channel = connect(any);
             }
             if (channel != null && !calls.isEmpty()) {
                 calls.forEach(this::begin);
@@ -156,12 +169,14 @@ final class CrossSlotStore extends SimProgram {
 
     @Override
     int inFlight() {
-        return callers.stream().mapToInt(caller -> caller.pending.size()).sum();
+        return callers.stream().mapToInt(caller -> caller.pending.size()).sum()
+                + messages.inFlight();
     }
 
     @Override
     void receive() {
         callers.forEach(Caller::receive);
+        messages.receive();
     }
 
     @Override

@@ -103,6 +103,24 @@ final class RespChannel {
         return replies;
     }
 
+    /// Whether the server has not closed the connection.
+    boolean isOpen() {
+        channel.runPendingTasks();
+        return channel.isOpen();
+    }
+
+    /// All new replies and messages of a subscriber.
+    List<String> receiveAll() {
+        List<String> all = new ArrayList<>();
+        for (ByteBuf in = channel.readOutbound(); in != null; in = channel.readOutbound()) {
+            while (in.isReadable()) {
+                all.add(parse(in));
+            }
+            in.release();
+        }
+        return all;
+    }
+
     private static String parse(ByteBuf in) {
         String line = line(in);
         if (line.equals("$-1") || line.equals("*-1")) {

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,7 +42,9 @@ public final class Watch implements AutoCloseable {
     private final Source source;
     private final Consumer<Change> consumer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Thread thread;
+    private final Scheduler scheduler;
+    private volatile Runnable stop = () -> {};
+    private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
     private volatile Position position;
     private volatile boolean closed;
 
@@ -94,11 +96,11 @@ public final class Watch implements AutoCloseable {
         boolean isOpen();
     }
 
-    private Watch(Source source, Position after, Consumer<Change> consumer) {
+    private Watch(Source source, Position after, Consumer<Change> consumer, Scheduler scheduler) {
         this.source = source;
         this.consumer = consumer;
         position = after;
-        thread = Thread.ofVirtual().name("quorate-watch").unstarted(this::run);
+        this.scheduler = scheduler;
     }
 
     /// Requests the changes of a shard. The watch ends when the shard moves.
@@ -168,8 +170,20 @@ public final class Watch implements AutoCloseable {
 
     /// Starts to watch after a position.
     public static Watch start(Source source, Position after, Consumer<Change> consumer) {
-        Watch watch = new Watch(source, after, consumer);
-        watch.thread.start();
+        Watch watch = new Watch(source, after, consumer, Scheduler.system());
+        Thread thread = Thread.ofVirtual().name("quorate-watch").unstarted(watch::run);
+        watch.stop = thread::interrupt;
+        thread.start();
+        return watch;
+    }
+
+    /// Watches the changes after an index with the threads and the time of a scheduler. Closing
+    /// does not interrupt the consumer.
+    public static Watch start(
+            Source source, long after, Consumer<Change> consumer, Scheduler scheduler) {
+        Watch watch = new Watch(source, new Position(source.epoch(), after), consumer, scheduler);
+        watch.stop = () -> watch.inFlight.cancel(false);
+        scheduler.after(0, () -> scheduler.spawn(watch::run));
         return watch;
     }
 
@@ -193,7 +207,7 @@ public final class Watch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        stop.run();
     }
 
     private void run() {
@@ -230,7 +244,7 @@ public final class Watch implements AutoCloseable {
                                     /* leader= */ null,
                                     "this node is stopping"));
                 }
-                LockSupport.parkNanos(nanos);
+                scheduler.sleep(nanos);
             }
             case Step.Gone(long index) -> throw new CompactedException(index);
             case Step.Moved() -> throw CompactedException.moved();
@@ -246,8 +260,9 @@ public final class Watch implements AutoCloseable {
                 ask.follows()
                         ? source.follow(request, replica)
                         : source.after(request.index(), replica);
+        inFlight = asked;
         try {
-            Outcome outcome = asked.get();
+            Outcome outcome = scheduler.get(asked, WAIT.multipliedBy(2));
             if (outcome instanceof Rejected refusal && !source.isOpen()) {
                 throw new RejectedException(refusal);
             }
@@ -255,7 +270,7 @@ public final class Watch implements AutoCloseable {
         } catch (InterruptedException stop) {
             asked.cancel(false);
             throw stop;
-        } catch (ExecutionException failure) {
+        } catch (ExecutionException | TimeoutException failure) {
             return new Unknown(String.valueOf(failure.getMessage()));
         }
     }

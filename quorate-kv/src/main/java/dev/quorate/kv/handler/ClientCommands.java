@@ -31,8 +31,8 @@ final class ClientCommands {
                             Reply.list(
                                     new Reply.Simple(
                                             "CLIENT GETNAME | ID | INFO | KILL | LIST | NO-EVICT |"
-                                                + " NO-TOUCH | REPLY | SETINFO | SETNAME |"
-                                                + " UNBLOCK")));
+                                                    + " NO-TOUCH | REPLY | SETINFO | SETNAME |"
+                                                    + " UNBLOCK")));
             case "reply" -> {
                 if (request.size() != 3) {
                     throw RefusedException.arity("client|reply");

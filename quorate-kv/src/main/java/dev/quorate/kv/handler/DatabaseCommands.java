@@ -40,7 +40,7 @@ final class DatabaseCommands {
                             .doc("1.0.0", "O(N)", "Moves a key to another database.")
                             .differs(
                                     "Works like RENAMENX between slots, and has its events. Not in"
-                                        + " scripts.")
+                                            + " scripts.")
                             .runs(DatabaseCommands::move));
 
     private DatabaseCommands() {}
@@ -58,7 +58,7 @@ final class DatabaseCommands {
         if (!database.isFirst() && !call.server().route().spansSlots()) {
             throw RefusedException.because(
                     "ERR DB index is out of range: databases 1 to 15 need cluster version 4;"
-                        + " upgrade all nodes");
+                            + " upgrade all nodes");
         }
         return database;
     }

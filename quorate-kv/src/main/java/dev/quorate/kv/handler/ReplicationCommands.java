@@ -28,7 +28,7 @@ import java.util.List;
 final class ReplicationCommands {
     private static final String MAJORITY =
             "Replies at once with the followers in a majority, which have every acknowledged write"
-                + " on disk.";
+                    + " on disk.";
 
     /// The definitions of these commands.
     static final List<CommandDefinition<CommandPlanner>> COMMANDS =

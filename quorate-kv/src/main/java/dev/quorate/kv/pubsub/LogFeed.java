@@ -19,20 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Everything of one kind that the logs of all groups contain from now on, such as messages. Each
-/// group's part comes once and in order.
-///
-/// Groups are reached by one of their vShards. If that moves to another group, the feed continues
-/// with another one. Thread-safe.
+/// group's part comes once and in order. Thread-safe.
 final class LogFeed {
     private static final Duration POSITION = Duration.ofSeconds(1);
-    private static final Executor LATER =
-            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final long LATER_NANOS = 200_000_000;
 
     private final Cluster cluster;
     private final LongFunction<KvQuery> query;
@@ -120,10 +114,11 @@ final class LogFeed {
                                 : position(vshard, ReadLevel.LOCAL, Reach.HERE))
                 .thenAccept(index -> {
                     if (index >= 0) {
-                        follow(started, group, vshard, index);
+                        follow(started, group, index);
                     } else {
                         // nothing can be written to this group now
-                        LATER.execute(() -> beginAgain(started, group, vshard));
+                        cluster.scheduler()
+                                .after(LATER_NANOS, () -> beginAgain(started, group, vshard));
                     }
                 });
     }
@@ -143,29 +138,27 @@ final class LogFeed {
                         outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
     }
 
-    private synchronized void follow(long started, GroupId group, VShardId vshard, long after) {
+    private synchronized void follow(long started, GroupId group, long after) {
         if (run != started) {
             return;
         }
         Watch watch =
                 Watch.start(
-                        Watch.source(
-                                cluster.shards(),
-                                vshard,
-                                index -> QueryCodec.encode(query.apply(index))),
+                        new GroupLog(
+                                cluster, group, index -> QueryCodec.encode(query.apply(index))),
                         after,
-                        change -> receiver.received(group, change));
+                        change -> receiver.received(group, change),
+                        cluster.scheduler());
         watches.put(group, watch);
         var _ =
                 watch.ended()
                         .exceptionally(failure -> {
-                            ended(started, group, vshard, after, failure);
+                            ended(started, group, after, failure);
                             return null;
                         });
     }
 
-    private void ended(
-            long started, GroupId group, VShardId vshard, long after, Throwable failure) {
+    private void ended(long started, GroupId group, long after, Throwable failure) {
         Watch watch;
         synchronized (this) {
             watch = watches.get(group);
@@ -176,35 +169,38 @@ final class LogFeed {
             positions.put(group, watch.index());
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        VShardId next = representatives(cluster.view()).get(group);
-        if (next != null && !next.equals(vshard)) {
-            follow(started, group, next, watch.index());
-        } else if (next != null && after == 0 && cause instanceof CompactedException kept) {
+        if (!cluster.view().groupOfVShard().contains(group)) {
+            return; // it is followed again if it gets a vShard
+        }
+        if (after == 0 && cause instanceof CompactedException kept) {
             // the beginning of a new group
-            follow(started, group, next, kept.index());
-        } else if (next != null && cluster.shards().isOpen()) {
+            follow(started, group, kept.index());
+        } else if (cluster.shards().isOpen()) {
             lost.run();
         }
     }
 
     /// Begins to follow groups that are created later.
     private void followView(long started) {
-        LATER.execute(() -> {
-            synchronized (this) {
-                if (run != started) {
-                    return;
-                }
-                if (ready != null && ready.isDone()) {
-                    representatives(cluster.view())
-                            .forEach((group, vshard) -> {
-                                long after = positions.getOrDefault(group, 0L);
-                                if (!watches.containsKey(group) && after >= 0) {
-                                    follow(started, group, vshard, after);
+        cluster.scheduler()
+                .after(
+                        LATER_NANOS,
+                        () -> {
+                            synchronized (this) {
+                                if (run != started) {
+                                    return;
                                 }
-                            });
-                }
-            }
-            followView(started);
-        });
+                                if (ready != null && ready.isDone()) {
+                                    representatives(cluster.view())
+                                            .forEach((group, _) -> {
+                                                long after = positions.getOrDefault(group, 0L);
+                                                if (!watches.containsKey(group) && after >= 0) {
+                                                    follow(started, group, after);
+                                                }
+                                            });
+                                }
+                            }
+                            followView(started);
+                        });
     }
 }

@@ -124,8 +124,8 @@ public final class SubscriberNodes {
                 view.nodes().stream()
                         .filter(node ->
                                 !node.id().equals(view.self())
-                                        && node.linkUp()
-                                        && node.reach() != ClusterView.Reach.DEAD)
+                                        && node.reach() != ClusterView.Reach.DEAD
+                                        && node.reach() != ClusterView.Reach.LEFT)
                         .map(ClusterView.Node::id)
                         .toList();
         Queries queries = cluster.queries();

@@ -92,7 +92,7 @@ public record Database(int number) {
         if (isFirst() && hasPrefix(request) && hasPrefix(spec.keys(request))) {
             throw RefusedException.because(
                     "ERR keys that begin with \"\\x7fquorate.db\\x7f\" are reserved for databases 1"
-                        + " to 15");
+                            + " to 15");
         }
         return isFirst() ? request : spec.keySpec().renamed(request, this::stored);
     }

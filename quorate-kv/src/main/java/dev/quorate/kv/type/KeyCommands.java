@@ -51,7 +51,7 @@ public final class KeyCommands {
                             .doc("4.0.0", "O(1)", "Estimates the size of a key.")
                             .differs(
                                     "Only USAGE, which is the uncompressed size on disk; at most"
-                                        + " 1,000 SAMPLES.")
+                                            + " 1,000 SAMPLES.")
                             .runs(KeyCommands::usage),
                     GENERIC.read("object", -3)
                             .key(2)

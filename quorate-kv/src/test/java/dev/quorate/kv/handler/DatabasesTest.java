@@ -30,9 +30,9 @@ class DatabasesTest {
                     + " COUNT 100 -> [0, [l]] ; RESET -> +RESET ; GET k -> zero ; KEYS * -> [k] ;"
                     + " DBSIZE -> :1 ; RANDOMKEY -> k",
                 "SET {t}a 0 -> +OK ; SET ÿ{t} 0 -> +OK ; SELECT 15 -> +OK ; SET {t}b 1 -> +OK ;"
-                    + " RANDOMKEY -> {t}b ; SELECT 0 -> +OK ; FLUSHDB -> +OK ; DBSIZE -> :0 ;"
-                    + " SELECT 15 -> +OK ; DBSIZE -> :1 ; SELECT 0 -> +OK ; FLUSHALL -> +OK ;"
-                    + " SELECT 15 -> +OK ; DBSIZE -> :0",
+                        + " RANDOMKEY -> {t}b ; SELECT 0 -> +OK ; FLUSHDB -> +OK ; DBSIZE -> :0 ;"
+                        + " SELECT 15 -> +OK ; DBSIZE -> :1 ; SELECT 0 -> +OK ; FLUSHALL -> +OK ;"
+                        + " SELECT 15 -> +OK ; DBSIZE -> :0",
                 "SET k 0 -> +OK ; SELECT 2 -> +OK ; SET k 2 -> +OK ; SELECT 3 -> +OK ; SET k 3 ->"
                     + " +OK ; SELECT 2 -> +OK ; FLUSHDB -> +OK ; KEYS * -> [] ; SELECT 3 -> +OK ;"
                     + " GET k -> 3 ; SELECT 0 -> +OK ; GET k -> 0",
@@ -40,7 +40,7 @@ class DatabasesTest {
                     + " [q, [b]] ; ZADD z 1 m -> :1 ; BZPOPMIN z 0 -> [z, m, 1] ; XADD s 1-1 f v ->"
                     + " 1-1 ; XREAD STREAMS s 0 -> [[s, [[1-1, [f, v]]]]] ; DBSIZE -> :1",
                 "SELECT 1 -> +OK ; RPUSH l a b -> :2 ; MSET wa 2 wb 1 -> +OK ; SORT l BY w* GET #"
-                    + " GET w* STORE out -> :4 ; LRANGE out 0 -1 -> [b, 1, a, 2]",
+                        + " GET w* STORE out -> :4 ; LRANGE out 0 -1 -> [b, 1, a, 2]",
                 "SADD s a -> :1 ; EXPIRE s 100 -> :1 ; MOVE s 4 -> :1 ; MOVE s 4 -> :0 ; SELECT 4"
                     + " -> +OK ; TTL s -> :100 ; COPY s s DB 0 -> :1 ; MOVE s 0 -> :0 ; MOVE s 4 ->"
                     + " -ERR source and destination objects are the same ; SELECT 0 -> +OK ;"
@@ -51,9 +51,9 @@ class DatabasesTest {
                     + " ; EXISTS k -> :0 ; MULTI -> +OK ; SELECT 0 -> +QUEUED ; DISCARD -> +OK ;"
                     + " EXISTS k -> :0",
                 "SELECT 1 -> +OK ; WATCH k -> +OK ; SET k 1 -> +OK ; MULTI -> +OK ; INCR k ->"
-                    + " +QUEUED ; EXEC -> (none)",
+                        + " +QUEUED ; EXEC -> (none)",
                 "ROLE -> [master, :0, []] ; WAIT 1 100 -> :1 ; WAITAOF 1 1 0 -> [:1, :1] ; MEMORY"
-                    + " USAGE none -> (nil) ; SET k value -> +OK ; MEMORY USAGE k -> :34",
+                        + " USAGE none -> (nil) ; SET k value -> +OK ; MEMORY USAGE k -> :34",
             })
     void sessionsHaveTheRepliesOfRedis(String session) throws IOException {
         Client client = server.connect(ListenerRole.PLAIN);

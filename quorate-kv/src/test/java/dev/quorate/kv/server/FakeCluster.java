@@ -22,6 +22,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -71,6 +72,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     private volatile boolean failsCommits;
     private boolean holding;
     private long index;
+    private GroupId lastGroup = new GroupId(1);
     private long nowMicros = 1_700_000_000_000_000L;
     private volatile @Nullable Outcome outcome;
     private volatile String otherClient = "127.0.0.1:7002";
@@ -350,11 +352,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
 
     private Outcome applied(Bytes result) {
         return new Outcome.Applied(
-                new GroupId(1),
-                new LogPosition(1, index),
-                nowMicros,
-                Outcome.Served.WRITTEN,
-                result);
+                lastGroup, new LogPosition(1, index), nowMicros, Outcome.Served.WRITTEN, result);
     }
 
     private void repeat(CompletableFuture<Outcome> future, Supplier<Bytes> work) {
@@ -368,6 +366,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     }
 
     private StateMachine machine(VShardId vshard) {
+        lastGroup = groupOf(vshard.value() * KeySlot.PER_VSHARD);
         return open.computeIfAbsent(view.groupOfVShard().get(vshard.value()), machines::open);
     }
 

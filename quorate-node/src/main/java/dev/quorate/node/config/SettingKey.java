@@ -175,13 +175,13 @@ public enum SettingKey {
             SettingType.ORDER,
             "connection",
             "order of pipelined commands on redis.plain: that of the connection, as in Redis, or"
-                + " only within each vShard, which is faster"),
+                    + " only within each vShard, which is faster"),
     REDIS_PASSWORD_FILE(
             "redis.password-file",
             SettingType.FILE,
             "",
             "file with the password of the Redis user default, until ACL SETUSER changes that"
-                + " user"),
+                    + " user"),
     REDIS_READS(
             "redis.reads",
             SettingType.CONSISTENCY,

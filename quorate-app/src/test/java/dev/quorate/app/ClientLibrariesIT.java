@@ -64,4 +64,7 @@ class ClientLibrariesIT {
 
     @Nested
     class JobQueues extends JobQueueCases {}
+
+    @Nested
+    class PlainPort extends PlainPortCases {}
 }

@@ -30,7 +30,8 @@ abstract class JavaScriptCases {
                     "package-lock.json",
                     "bullmq.mjs",
                     "ioredis.mjs",
-                    "node-redis.mjs");
+                    "node-redis.mjs",
+                    "socket-io.mjs");
 
     @TempDir private static Path directory;
     private static DevProcess dev;
@@ -73,6 +74,18 @@ abstract class JavaScriptCases {
             none.continueWithout(dev.ready().nodes().getLast(), scripts);
         } finally {
             scripts.forEach(ClientScript::close);
+        }
+    }
+
+    @Test
+    void socketIoServersOnTwoNodesShareTheirRooms() throws IOException {
+        List<String> command = new ArrayList<>(List.of("node", "socket-io.mjs"));
+        for (ReadyFile.Node node : ClientLibrariesIT.emptyCluster().ready().nodes().subList(0, 2)) {
+            command.add(node.plain().substring(node.plain().lastIndexOf(':') + 1));
+        }
+        try (ClientScript script =
+                new ClientScript(SCRIPTS, directory.resolve("socket-io.err"), command)) {
+            script.awaitEnd();
         }
     }
 

@@ -64,6 +64,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <chicory.version>1.5.1</chicory.version>
+    <redis-replicator.version>3.11.0</redis-replicator.version>
     <redisson.version>3.52.0</redisson.version>
     <roaring.version>1.6.30</roaring.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -137,6 +138,7 @@
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
       </dependency>
+      <dependency><groupId>com.moilioncircle</groupId><artifactId>redis-replicator</artifactId><version>${redis-replicator.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>

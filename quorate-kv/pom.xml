@@ -46,6 +46,10 @@
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.moilioncircle</groupId>
+      <artifactId>redis-replicator</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-fuzz</artifactId>
       <scope>test</scope>

@@ -11,6 +11,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// A stream as the commands that create it: its entries, then its counters, then its groups with
 /// their consumers and pending entries. Each command is stored without the key, which may be
@@ -139,6 +140,14 @@ final class DumpedStream {
             case Reply.Int(long number) -> Bytes.utf8(Long.toString(number));
             default -> throw new IllegalStateException("not a word: " + reply);
         };
+    }
+
+    /// A command on a stream as it is stored in a dump.
+    static Bytes withoutKey(List<Bytes> command) {
+        List<Bytes> words = new ArrayList<>(command);
+        CommandSpec spec = Objects.requireNonNull(DataRequests.find(words.getFirst()));
+        words.remove(spec.keySpec().fixed().first());
+        return new BytesWriter().list(words).finish();
     }
 
     /// Adds the key to commands from a dump.

@@ -1,10 +1,15 @@
 package dev.quorate.kv.handler;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.rdb.RdbException;
+import dev.quorate.kv.rdb.RdbPayload;
+import dev.quorate.kv.rdb.RdbValue;
+import dev.quorate.kv.rdb.ValueCommands;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +27,9 @@ record DumpedValue(Type type, List<Bytes> arguments) {
     private static final int VERSION = 1;
     private static final int CHECKSUM_BYTES = 4;
     private static final List<Type> TYPES = List.of(Type.values());
+
+    /// Redis compresses its payloads. Packed elements count twice, see [RdbPayload#decode].
+    private static final long EXPANDED_BYTES_MAX = 2L * Limits.REQUEST_BYTES_MAX;
 
     /// Types with the commands that read and create their values. Their order is part of the
     /// format: append only.
@@ -126,7 +134,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
         return (int) checksum.getValue();
     }
 
-    /// @throws RefusedException if the bytes are no answer to `DUMP`
+    /// @throws RefusedException if the bytes are no answer to `DUMP`, of this store or of Redis
     static DumpedValue decode(Bytes dump) throws RefusedException {
         int length = dump.length() - CHECKSUM_BYTES;
         try {
@@ -140,8 +148,34 @@ record DumpedValue(Type type, List<Bytes> arguments) {
                 return value;
             }
         } catch (IllegalArgumentException _) {
-            // answered like a wrong checksum
+            // perhaps in the format of Redis
         }
-        throw RefusedException.because("ERR DUMP payload version or checksum are wrong");
+        if (!RdbPayload.isIntact(dump)) {
+            throw RefusedException.because("ERR DUMP payload version or checksum are wrong");
+        }
+        try {
+            return of(RdbPayload.decode(dump, EXPANDED_BYTES_MAX));
+        } catch (RdbException e) {
+            throw e.reason() == RdbException.Reason.TOO_LARGE
+                    ? RefusedException.limit(
+                            "ERR the value is too large for RESTORE: use quorate import")
+                    : badFormat();
+        }
+    }
+
+    private static DumpedValue of(RdbValue value) throws RefusedException {
+        if (value instanceof RdbValue.Unsupported(String what)) {
+            throw RefusedException.because("ERR a " + what + " cannot be restored");
+        }
+        Type type = Type.of(value.type());
+        List<Bytes> arguments = new ArrayList<>();
+        for (List<Bytes> command : ValueCommands.creating(Bytes.EMPTY, value)) {
+            if (type == Type.STREAM) {
+                arguments.add(DumpedStream.withoutKey(command));
+            } else {
+                arguments.addAll(command.subList(2, command.size()));
+            }
+        }
+        return new DumpedValue(type, arguments);
     }
 }

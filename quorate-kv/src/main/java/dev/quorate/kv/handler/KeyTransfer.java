@@ -49,7 +49,9 @@ final class KeyTransfer {
                             .inTransaction(InTransaction.REFUSED)
                             .alsoIn(AclCategory.DANGEROUS)
                             .doc("2.6.0", "O(N)", "Creates a key from the reply to DUMP.")
-                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .differs(
+                                    "Takes payloads of Quorate and of Redis. The uncompressed"
+                                            + " value must fit into one request.")
                             .runs(call -> call.server().keyTransfer().planRestore(call.request())));
 
     /// A dump and its key are arguments of one request.
@@ -81,12 +83,13 @@ final class KeyTransfer {
     private Plan planRestore(List<Bytes> request) throws RefusedException {
         Bytes key = request.get(1);
         DataRequests.checkLengths(List.of(key));
-        DumpedValue value = DumpedValue.decode(request.get(3));
         Options options = Options.parse(request);
-        return blocking(
-                () -> create(key, value, options.expiry(), options.replaces()) ? Reply.OK : busy(),
-                ANSWER_BYTES,
-                false);
+        return blocking(() -> restore(key, request.get(3), options), ANSWER_BYTES, false);
+    }
+
+    private Reply restore(Bytes key, Bytes dump, Options options) throws RefusedException {
+        DumpedValue value = DumpedValue.decode(dump);
+        return create(key, value, options.expiry(), options.replaces()) ? Reply.OK : busy();
     }
 
     private static Reply busy() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.rdb.RedisPayloads;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.types.Bytes;
@@ -58,6 +59,40 @@ class KeyTransferTest {
             assertThat(aware.call("TTL b")).isIn(":99", ":98");
         }
         assertThat(aware.call("DUMP none")).isEqualTo("(nil)");
+    }
+
+    private String restore(String key, Bytes payload) throws IOException {
+        String bytes = new String(payload.toByteArray(), StandardCharsets.ISO_8859_1);
+        return aware.callWith("RESTORE", key, "99000", bytes);
+    }
+
+    @Test
+    void payloadsOfRedisAreRestored() throws IOException {
+        assertThat(restore("text", RedisPayloads.TEXT)).isEqualTo("+OK");
+        assertThat(restore("list", RedisPayloads.LIST)).isEqualTo("+OK");
+        assertThat(restore("hash", RedisPayloads.HASH)).isEqualTo("+OK");
+        assertThat(restore("set", RedisPayloads.SET)).isEqualTo("+OK");
+        assertThat(restore("scores", RedisPayloads.SCORES)).isEqualTo("+OK");
+        assertThat(restore("stream", RedisPayloads.STREAM)).isEqualTo("+OK");
+
+        assertThat(aware.call("GET text")).isEqualTo("ab".repeat(50));
+        assertThat(aware.call("LRANGE list 0 -1")).isEqualTo("[a, -5000, a]");
+        assertThat(aware.call("HGETALL hash")).isEqualTo("[a, 1]");
+        assertThat(aware.call("SMISMEMBER set -70000 1")).isEqualTo("[:1, :1]");
+        assertThat(aware.call("ZRANGE scores 0 -1 WITHSCORES")).isEqualTo("[b, 1.5, a, inf]");
+        assertThat(aware.call("XRANGE stream - +")).isEqualTo("[[1-1, [a, 1]], [1-3, [a, 4]]]");
+        assertThat(aware.call("XPENDING stream g")).isEqualTo("[:2, 1-1, 1-2, [[c, 2]]]");
+        assertThat(aware.call("PERSIST stream")).isEqualTo(":1");
+    }
+
+    @Test
+    void payloadsOfRedisWithoutAUsableValueAreRefused() throws IOException {
+        assertThat(restore("a", RedisPayloads.sealed("01 00"))).isEqualTo("-ERR Bad data format");
+        assertThat(restore("a", RedisPayloads.sealed("01 05 0161")))
+                .isEqualTo("-ERR Bad data format");
+        assertThat(restore("a", RedisPayloads.sealed("18 0100000000000000 01 05 0161 0131")))
+                .isEqualTo("-ERR a hash with field expiry cannot be restored");
+        assertThat(aware.call("EXISTS a")).isEqualTo(":0");
     }
 
     /// Commands that create streams with all that a stream can have.

@@ -8,8 +8,10 @@ import dev.quorate.app.cli.ConfigCommand;
 import dev.quorate.app.cli.DebugCommand;
 import dev.quorate.app.cli.DevCommand;
 import dev.quorate.app.cli.DrainCommand;
+import dev.quorate.app.cli.ExportCommand;
 import dev.quorate.app.cli.GroupsCommand;
 import dev.quorate.app.cli.HealthCommand;
+import dev.quorate.app.cli.ImportCommand;
 import dev.quorate.app.cli.InitCommand;
 import dev.quorate.app.cli.JoinCommand;
 import dev.quorate.app.cli.JournalCommand;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
@@ -89,6 +92,8 @@ public final class Main implements Runnable {
                     RecoverCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,
+                    ImportCommand.class,
+                    ExportCommand.class,
                     UserCommand.class,
                     UpgradeCommand.class,
                     CompletionCommand.class);
@@ -127,11 +132,36 @@ public final class Main implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExecutionExceptionHandler(Main::explain);
+        IParameterExceptionHandler usage = line.getParameterExceptionHandler();
+        line.setParameterExceptionHandler(
+                (failure, words) -> usage.handleParseException(masked(failure, words), words));
         return line;
     }
 
     private static boolean isCalled(Class<?> type, String name) {
         return type.getAnnotation(Command.class).name().equals(name);
+    }
+
+    private static ParameterException masked(ParameterException failure, String[] arguments) {
+        String message = String.valueOf(failure.getMessage());
+        String masked = masked(message, List.of(arguments));
+        return masked.equals(message)
+                ? failure
+                : new ParameterException(failure.getCommandLine(), masked);
+    }
+
+    /// Hides the credentials of those arguments that are URLs.
+    private static String masked(String text, List<String> arguments) {
+        String masked = text;
+        for (String argument : arguments) {
+            int scheme = argument.indexOf("://");
+            int start = scheme < 0 ? argument.indexOf(':') + 1 : scheme + "://".length();
+            int end = argument.lastIndexOf('@');
+            if (start > 0 && end > start) {
+                masked = masked.replace(argument.substring(start, end + 1), "***@");
+            }
+        }
+        return masked;
     }
 
     private static int explain(
@@ -143,7 +173,9 @@ public final class Main implements Runnable {
             line.getErr()
                     .println(
                             "quorate "
-                                    + String.join(" ", parsed.originalArgs())
+                                    + masked(
+                                            String.join(" ", parsed.originalArgs()),
+                                            parsed.originalArgs())
                                     + " failed unexpectedly: "
                                     + failure.toString().lines().findFirst().orElse(""));
             for (StackTraceElement frame : failure.getStackTrace()) {

@@ -1,0 +1,37 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.app.redisdata.RedisEndpoint;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The password and certificates for the server that keys are read from.
+final class SourceSecretOptions {
+    @Option(
+            names = "--from-password-file",
+            paramLabel = "FILE",
+            description = "Password for the source. A user belongs in its URL: redis://USER@HOST.")
+    private @Nullable Path password;
+
+    @Option(
+            names = "--from-ca",
+            paramLabel = "FILE",
+            description = "CA of the source's certificate (PEM); default: those of the JDK.")
+    private @Nullable Path authority;
+
+    @Option(
+            names = "--from-cert",
+            paramLabel = "FILE",
+            description = "Client certificate for the source (PEM).")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--from-key",
+            paramLabel = "FILE",
+            description = "Private key of --from-cert (PEM, PKCS #8).")
+    private @Nullable Path key;
+
+    RedisEndpoint.Secrets files() {
+        return new RedisEndpoint.Secrets(password, authority, certificate, key);
+    }
+}

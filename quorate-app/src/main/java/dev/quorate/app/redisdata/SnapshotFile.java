@@ -1,0 +1,128 @@
+package dev.quorate.app.redisdata;
+
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.kv.rdb.RdbException;
+import dev.quorate.kv.rdb.RdbKey;
+import dev.quorate.kv.rdb.RdbReader;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/// An RDB file, perhaps in gzip, that is read several times. It stays open, so all passes see the
+/// same content even if Redis replaces the file meanwhile.
+final class SnapshotFile implements AutoCloseable {
+    private static final int BATCH_KEYS_MAX = 2_000;
+    private static final int BATCH_BYTES = 4 * 1024 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final short GZIP_MARK = 0x1f8b;
+
+    /// How to get an RDB file.
+    static final String REMEDY =
+            "`redis-cli --rdb dump.rdb` fetches an RDB file from a running Redis";
+
+    private final FileChannel channel;
+    private final String name;
+
+    /// @param name for messages
+    SnapshotFile(FileChannel channel, String name) {
+        this.channel = channel;
+        this.name = name;
+    }
+
+    static SnapshotFile open(Path file) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new CommandFailure(
+                    Files.isDirectory(file)
+                            ? "%s is a directory: give an RDB file. If it holds an append-only file (AOF): %s."
+                                    .formatted(file, REMEDY)
+                            : file + " cannot be read twice: save its content in a file first.");
+        }
+        return new SnapshotFile(FileChannel.open(file), file.toString());
+    }
+
+    /// Passes all keys on, in batches of one database, and shows the progress.
+    ///
+    /// @return the reader at its end, which has what the file contains besides keys
+    /// @throws CommandFailure if the file is no intact RDB file
+    RdbReader read(PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
+        try (PhaseProgress progress = new PhaseProgress(out, phase, channel.size());
+                InputStream content = content()) {
+            RdbReader reader = new RdbReader(content);
+            RdbKey key = reader.next();
+            for (long count = 0; key != null; ) {
+                List<RdbKey> batch = new ArrayList<>();
+                int database = key.database();
+                for (long bytes = 0; key != null && key.database() == database; ) {
+                    batch.add(key);
+                    bytes += key.weightBytes();
+                    key = reader.next();
+                    if (batch.size() == BATCH_KEYS_MAX || bytes >= BATCH_BYTES) {
+                        break;
+                    }
+                }
+                batches.accept(batch);
+                count += batch.size();
+                progress.show(channel.position(), count, "keys");
+            }
+            return reader;
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /// See [RdbReader#streamDatabase].
+    int streamDatabase() {
+        try (InputStream content = content()) {
+            RdbReader reader = new RdbReader(content);
+            var _ = reader.next(); // the properties precede the first key
+            return reader.streamDatabase();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private CommandFailure failure(IOException cause) {
+        String predicate =
+                switch (cause) {
+                    case RdbException e when e.reason() == RdbException.Reason.UNSUPPORTED ->
+                            e.getMessage() + ". Give an RDB file, plain or in gzip; " + REMEDY;
+                    case RdbException e when e.reason() == RdbException.Reason.TOO_LARGE ->
+                            e.getMessage() + ". Give the command more: QUORATE_JAVA_OPTS=-Xmx8g";
+                    case RdbException e -> e.getMessage() + ". Copy it again; " + REMEDY;
+                    case EOFException _ -> "is truncated: its gzip data ends early";
+                    case ZipException e -> "is damaged: " + e.getMessage() + " (gzip)";
+                    default -> "cannot be read: " + cause.getMessage();
+                };
+        return new CommandFailure(name + " " + predicate + ".", cause);
+    }
+
+    private InputStream content() throws IOException {
+        ByteBuffer start = ByteBuffer.allocate(Short.BYTES);
+        boolean isGzip = channel.read(start, 0) == Short.BYTES && start.getShort(0) == GZIP_MARK;
+        InputStream bytes =
+                new FilterInputStream(Channels.newInputStream(channel.position(0))) {
+                    @Override
+                    public void close() {
+                        // the channel is read again
+                    }
+                };
+        return isGzip ? new GZIPInputStream(bytes, BUFFER_BYTES) : bytes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

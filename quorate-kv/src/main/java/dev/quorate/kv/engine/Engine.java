@@ -87,6 +87,9 @@ public interface Engine extends RowSource, AutoCloseable {
         ///
         /// @return whether to continue
         boolean row(Bytes key, Bytes value);
+
+        /// The scan has stepped over removed rows since the last row. Only a hint about its cost.
+        default void passed(long removedRows) {}
     }
 
     /// The rows at one moment. Used by one thread at a time.

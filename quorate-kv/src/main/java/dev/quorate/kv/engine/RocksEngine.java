@@ -202,8 +202,9 @@ public final class RocksEngine implements Engine {
             throws RocksDBException {
         try (Slice end = new Slice(to.toByteArray());
                 RocksIterator rows = open.newIterator(range.setIterateUpperBound(end))) {
+            Tombstones tombstones = new Tombstones(open, visitor);
             rows.seek(from.toByteArray());
-            while (rows.isValid()) {
+            for (tombstones.report(); rows.isValid(); tombstones.report()) {
                 if (!visitor.row(Bytes.wrap(rows.key()), Bytes.wrap(rows.value()))) {
                     return;
                 }
@@ -230,8 +231,9 @@ public final class RocksEngine implements Engine {
     private static void scanBack(RocksDB open, Bytes to, ReadOptions range, Visitor visitor)
             throws RocksDBException {
         try (RocksIterator rows = open.newIterator(range)) {
+            Tombstones tombstones = new Tombstones(open, visitor);
             rows.seekForPrev(to.toByteArray());
-            while (rows.isValid()) {
+            for (tombstones.report(); rows.isValid(); tombstones.report()) {
                 Bytes key = Bytes.wrap(rows.key());
                 if (!key.equals(to) && !visitor.row(key, Bytes.wrap(rows.value()))) {
                     return;

@@ -19,6 +19,11 @@ public final class RowBuffer implements Engine {
     private final UnwrittenRows unwritten = new UnwrittenRows();
     private final RecentRows recent;
 
+    /// The rows of the engine, and those with the unwritten changes. Both have removed rows.
+    private final RemovedRanges stored;
+
+    private final RemovedRanges merged;
+
     /// Rows that were read, with their latest values.
     private RecentRows.Part known;
 
@@ -45,6 +50,8 @@ public final class RowBuffer implements Engine {
         this.engine = engine;
         this.recent = recent;
         this.bytesMax = bytesMax;
+        stored = new RemovedRanges(engine);
+        merged = new RemovedRanges(RowMerge.over(stored, unwritten::sorted));
         known = recent.new Part();
         lastInEngine = engine.lastWrite();
         lastWrite = lastInEngine;
@@ -61,12 +68,12 @@ public final class RowBuffer implements Engine {
 
     @Override
     public void scan(Bytes from, Bytes to, Visitor visitor) {
-        RowMerge.scan(engine, unwritten.sorted(), from, to, visitor);
+        merged.scan(from, to, visitor);
     }
 
     @Override
     public void scanBack(Bytes from, Bytes to, Visitor visitor) {
-        RowMerge.scanBack(engine, unwritten.sorted(), from, to, visitor);
+        merged.scanBack(from, to, visitor);
     }
 
     @Override
@@ -80,6 +87,7 @@ public final class RowBuffer implements Engine {
         for (Map.Entry<Bytes, Optional<Bytes>> row : set.rows().entrySet()) {
             known.replace(row.getKey(), row.getValue());
             unwritten.put(row.getKey(), row.getValue());
+            merged.changed(row.getKey(), row.getValue().isPresent());
         }
         return ++lastWrite;
     }
@@ -95,7 +103,11 @@ public final class RowBuffer implements Engine {
         set.after(lastInEngine);
         unwritten.copyTo(set);
         lastInEngine = engine.write(set);
+        if (!stored.isEmpty()) {
+            set.rows().forEach((key, value) -> stored.changed(key, value.isPresent()));
+        }
         unwritten.clear();
+        merged.clear();
         writtenOut = lastWrite;
     }
 
@@ -161,9 +173,11 @@ public final class RowBuffer implements Engine {
         return engine.view();
     }
 
-    /// The rows of the load are not in the buffer.
+    /// The rows of the load are not in the buffer. Nothing may scan them before it is finished.
     @Override
     public Load load() {
+        stored.clear();
+        merged.clear();
         return engine.load();
     }
 
@@ -171,6 +185,8 @@ public final class RowBuffer implements Engine {
     @Override
     public void close() {
         unwritten.clear();
+        stored.clear();
+        merged.clear();
         known = recent.new Part();
     }
 }

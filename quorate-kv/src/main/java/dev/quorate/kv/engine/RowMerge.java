@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the rows of an engine and changes that it does not have yet to a visitor, in their common
@@ -25,6 +26,30 @@ public final class RowMerge implements Engine.Visitor {
         this.changes = changes.entrySet().iterator();
         this.visitor = visitor;
         advance();
+    }
+
+    /// The rows of an engine with changes, as a source.
+    ///
+    /// @param changes gives the present ones, as for [#scan]
+    public static RowSource over(
+            RowSource engine, Supplier<NavigableMap<Bytes, Optional<Bytes>>> changes) {
+        return new RowSource() {
+            @Override
+            public @Nullable Bytes get(Bytes key) {
+                Optional<Bytes> change = changes.get().get(key);
+                return change == null ? engine.get(key) : change.orElse(null);
+            }
+
+            @Override
+            public void scan(Bytes from, Bytes to, Engine.Visitor visitor) {
+                RowMerge.scan(engine, changes.get(), from, to, visitor);
+            }
+
+            @Override
+            public void scanBack(Bytes from, Bytes to, Engine.Visitor visitor) {
+                RowMerge.scanBack(engine, changes.get(), from, to, visitor);
+            }
+        };
     }
 
     /// Visits rows as [Engine#scan].
@@ -84,6 +109,9 @@ public final class RowMerge implements Engine.Visitor {
 
     private void visitNext(Map.Entry<Bytes, Optional<Bytes>> change) {
         Optional<Bytes> value = change.getValue();
+        if (value.isEmpty()) {
+            visitor.passed(1);
+        }
         isEnded = value.isPresent() && !visitor.row(change.getKey(), value.get());
         advance();
     }

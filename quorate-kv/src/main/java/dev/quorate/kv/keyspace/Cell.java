@@ -80,6 +80,27 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
         return collection(kind, stamp() + 1, fields(), expiryMicros);
     }
 
+    /// Names the rows whose order gives the elements their positions.
+    public Cell ordered() {
+        return kind == SORTED_SET ? byScore() : this;
+    }
+
+    /// Names the rows of the [RankIndex].
+    public Cell index() {
+        return collection(kind, indexStamp(stamp()), fields(), expiryMicros);
+    }
+
+    /// The stamp of a collection's index. No collection has this bit before the year 2112.
+    public static long indexStamp(long stamp) {
+        return stamp ^ (1L << 62);
+    }
+
+    /// Whether this is a collection of a type and size that can have rows under [#index].
+    public boolean mayHaveIndex() {
+        return (kind == HASH || kind == SET || kind == SORTED_SET)
+                && fields() > RankIndex.UNINDEXED_MAX;
+    }
+
     /// Whether the key exists and has another type than string.
     public static boolean isNoString(@Nullable Cell cell) {
         return cell != null && cell.kind != STRING;

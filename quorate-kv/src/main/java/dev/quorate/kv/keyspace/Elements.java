@@ -72,10 +72,18 @@ public final class Elements {
         public final List<Bytes> items = new ArrayList<>();
         private long bytes;
 
+        /// Refuses more items than a reply may have.
+        public static void checkCount(long count) {
+            if (count > 16 * MOVED_MAX) {
+                throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
+            }
+        }
+
         public boolean add(Bytes item) {
             items.add(item);
             bytes += Reply.HEADER_BYTES + item.length();
-            if (bytes > MOVED_BYTES_MAX || items.size() > 16 * MOVED_MAX) {
+            checkCount(items.size());
+            if (bytes > MOVED_BYTES_MAX) {
                 throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
             }
             return true;

@@ -465,6 +465,11 @@ public final class Keyspace {
         return value;
     }
 
+    /// Like [#field], without the steps.
+    @Nullable Bytes uncountedField(Bytes key, Cell hash, Bytes name) {
+        return fields.get(fieldRow(key, hash, name));
+    }
+
     /// Sets a field. The caller also puts the hash, with the new number of fields.
     public void putField(Bytes key, Cell hash, Bytes name, Bytes value) {
         change(fieldRow(key, hash, name), value);
@@ -508,9 +513,14 @@ public final class Keyspace {
 
     /// Visits all fields of a hash without the limits of [Work].
     public void visitAllFields(Bytes key, Cell hash, KeyVisitor visitor) {
+        visitAllFields(key, hash, Bytes.EMPTY, visitor);
+    }
+
+    /// The same from a name on.
+    void visitAllFields(Bytes key, Cell hash, Bytes from, KeyVisitor visitor) {
         int vshard = KeySlot.vshardOf(key.toByteArray()).value();
         fields.scan(
-                rows.field(vshard, hash.stamp(), Bytes.EMPTY),
+                rows.field(vshard, hash.stamp(), from),
                 rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
                 (row, value) -> visitor.key(Rows.nameOfField(row), value));
     }
@@ -538,6 +548,11 @@ public final class Keyspace {
         removeFieldsLater(key, hash, Bytes.EMPTY);
         if (hash.kind() == Cell.SORTED_SET) {
             removeFieldsLater(key, hash.byScore(), Bytes.EMPTY);
+        }
+        // a transaction would need a round trip to find out whether there is an index
+        if (hash.mayHaveIndex()
+                && (held != null || uncountedField(key, hash.index(), RankIndex.HEAD) != null)) {
+            removeFieldsLater(key, hash.index(), Bytes.EMPTY);
         }
     }
 

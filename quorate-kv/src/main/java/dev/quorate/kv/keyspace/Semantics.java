@@ -27,6 +27,27 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V4;
     }
 
+    /// Whether large collections get a [RankIndex], and commands use it for ranks, ranges and
+    /// uniform random elements.
+    public boolean indexesCollections() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// Whether `LREM` moves the shorter side of a list, and `SINTER` reads the smallest set.
+    public boolean worksOnSmallerSide() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// Whether `XGROUP SETID` accepts `-` and `+`.
+    public boolean setsGroupsToEnds() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// Whether `ZSCAN` returns scores as strings. Before, they were doubles in RESP3.
+    public boolean scansScoresAsText() {
+        return version >= ClusterVersion.V4;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -98,8 +98,12 @@ public final class Work {
     }
 
     void nextRow(int bytes) {
-        add(NEXT_ROW + bytes / STEP_BYTES);
+        uncheckedNextRow(bytes);
         check();
+    }
+
+    void uncheckedNextRow(int bytes) {
+        add(NEXT_ROW + bytes / STEP_BYTES);
     }
 
     /// Called before a command changes anything.

@@ -27,6 +27,9 @@ final class Calls {
     private final Keyspace keys;
     private final HashPages pages;
 
+    /// Each log entry uses new instances, so this is the same on all replicas.
+    private long invocations;
+
     Calls(Keyspace keys) {
         this.keys = keys;
         this.pages = new HashPages(keys);
@@ -46,7 +49,7 @@ final class Calls {
     }
 
     private Invocation invocation(DataCall call, long now, long seed) {
-        return new Invocation(keys, pages, call, new Words(call.words()), now, seed);
+        return new Invocation(keys, pages, call, new Words(call.words()), now, seed, invocations++);
     }
 
     private Reply replyOf(Invocation call, CallHandler<Invocation> handler) {

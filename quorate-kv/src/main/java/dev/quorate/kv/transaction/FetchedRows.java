@@ -106,19 +106,24 @@ final class FetchedRows implements RowSource {
         }
     }
 
-    /// Registers the consecutive stamps of a collection.
+    /// Registers the consecutive stamps of a collection, and that of its index.
     ///
     /// @param isStored whether its group may have elements of it
     void addCollection(int slot, long stamp, int stamps, boolean isStored) {
         for (int i = 0; i < stamps; i++) {
-            Bytes start = ROWS.field(slot / KeySlot.PER_VSHARD, stamp + i, Bytes.EMPTY);
-            Bytes end = ROWS.field(slot / KeySlot.PER_VSHARD, stamp + i + 1, Bytes.EMPTY);
-            FetchedElements elements =
-                    collections.computeIfAbsent(
-                            start, _ -> new FetchedElements(slot, start, end, this::fetchPage));
-            if (!isStored) {
-                elements.cover(start, end);
-            }
+            addStamp(slot, stamp + i, isStored);
+        }
+        addStamp(slot, Cell.indexStamp(stamp), isStored);
+    }
+
+    private void addStamp(int slot, long stamp, boolean isStored) {
+        Bytes start = ROWS.field(slot / KeySlot.PER_VSHARD, stamp, Bytes.EMPTY);
+        Bytes end = ROWS.field(slot / KeySlot.PER_VSHARD, stamp + 1, Bytes.EMPTY);
+        FetchedElements elements =
+                collections.computeIfAbsent(
+                        start, _ -> new FetchedElements(slot, start, end, this::fetchPage));
+        if (!isStored) {
+            elements.cover(start, end);
         }
     }
 

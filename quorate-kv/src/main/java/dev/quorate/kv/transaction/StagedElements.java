@@ -1,5 +1,6 @@
 package dev.quorate.kv.transaction;
 
+import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.transfer.RowWrites;
@@ -36,7 +37,7 @@ final class StagedElements {
                             + " large collections");
         }
         long first = access.stampOf(slot) * STAMPS_OF_ENTRY + number;
-        Bytes cleanUp = removal(slot, List.of(first, first + 1));
+        Bytes cleanUp = removal(slot, List.of(first, first + 1, Cell.indexStamp(first)));
         return new OneCollection(
                 slot / KeySlot.PER_VSHARD,
                 first,

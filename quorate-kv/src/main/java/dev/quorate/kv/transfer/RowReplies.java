@@ -4,6 +4,7 @@ import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.RankIndex;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.type.Lists;
 import dev.quorate.types.Bytes;
@@ -95,6 +96,28 @@ public final class RowReplies {
             if (cell.kind() == Cell.SORTED_SET) {
                 all(vshard, cell.byScore());
             }
+        }
+        if (cell.mayHaveIndex() && leftBytes > 0) {
+            indexPaths(vshard, cell, names);
+        }
+    }
+
+    /// Adds the nodes that a write will probably change: each would take a round trip. Those of a
+    /// sorted set depend on scores, which are mostly at its ends.
+    private void indexPaths(int vshard, Cell cell, List<Bytes> names) {
+        RankIndex index =
+                new RankIndex(
+                        cell,
+                        name -> {
+                            Bytes row = rows.field(vshard, cell.index().stamp(), name);
+                            named(row);
+                            return engine.get(row);
+                        });
+        if (cell.kind() == Cell.SORTED_SET) {
+            index.bucketAt(cell.fields() - 1);
+            index.bucketAt(0);
+        } else {
+            names.stream().takeWhile(_ -> leftBytes > 0).forEach(index::bucketOf);
         }
     }
 

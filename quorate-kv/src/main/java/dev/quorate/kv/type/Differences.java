@@ -5,7 +5,7 @@ final class Differences {
     static final String WAITING = "Clients that wait are served in any order.";
     static final String SHIFTING = "Moves at most 100,000 elements of longer lists.";
     static final String STORING = "At most 100,000 members or elements, and 16 MiB.";
-    static final String RANDOM = "Chosen from the first 1,000, in the order of their bytes.";
+    static final String REMOVING = "The rows of the removed elements may have at most 16 MiB.";
 
     private Differences() {}
 }

@@ -4,6 +4,7 @@ import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.RankIndex;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,9 +48,15 @@ final class ElementCopy {
         // reads all, which may be too much, before it writes
         List<Element> found = elements(cell);
         List<Element> byScore = isSorted ? elements(cell.byScore()) : List.of();
+        List<Element> index = hasIndex() ? elements(cell.index()) : List.of();
+        index.forEach(one -> keys.putField(to, target.index(), one.name(), one.value()));
         found.forEach(one -> keys.putField(to, target, one.name(), one.value()));
         byScore.forEach(one -> keys.putField(to, target.byScore(), one.name(), one.value()));
         return target;
+    }
+
+    private boolean hasIndex() {
+        return RankIndex.of(keys, from, cell).exists();
     }
 
     private boolean isLarge() {
@@ -68,21 +75,28 @@ final class ElementCopy {
     }
 
     private Cell staged(HeldKeys.Stage stage) {
-        for (Cell part :
-                cell.kind() == Cell.SORTED_SET ? List.of(cell, cell.byScore()) : List.of(cell)) {
-            long stamp = stage.stamp() + (part.stamp() - cell.stamp());
-            keys.visitAllFields(
-                    from,
-                    part,
-                    (name, value) -> {
-                        if (isInUse(name, value)) {
-                            stage.add(stamp, name, value);
-                        }
-                        return true;
-                    });
+        Cell target = cell.withStamp(stage.stamp());
+        stagePart(stage, cell, target);
+        if (cell.kind() == Cell.SORTED_SET) {
+            stagePart(stage, cell.byScore(), target.byScore());
+        }
+        if (hasIndex()) {
+            stagePart(stage, cell.index(), target.index());
         }
         stage.finish();
-        return cell.withStamp(stage.stamp());
+        return target;
+    }
+
+    private void stagePart(HeldKeys.Stage stage, Cell part, Cell target) {
+        keys.visitAllFields(
+                from,
+                part,
+                (name, value) -> {
+                    if (isInUse(name, value)) {
+                        stage.add(target.stamp(), name, value);
+                    }
+                    return true;
+                });
     }
 
     private List<Element> elements(Cell part) {

@@ -7,6 +7,7 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.request.CommandDefinition;
@@ -38,19 +39,18 @@ public final class HashCalls {
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
                             .doc("6.2.0", "O(N)", "Returns random fields of a hash.")
-                            .differs(Differences.RANDOM)
                             .runs(HashCalls::sample));
 
     private final Keyspace keys;
     private final Words words;
     private final long now;
-    private final long seed;
+    private final Invocation call;
 
     public HashCalls(Invocation call) {
         this.keys = call.keys();
         this.words = call.words();
         this.now = call.now();
-        this.seed = call.seed();
+        this.call = call;
     }
 
     private Reply increment() {
@@ -61,6 +61,11 @@ public final class HashCalls {
         Bytes present = keys.field(key, hash, name);
         String sum = StringParts.sum(present, words.next(), "ERR hash value is not a float");
         keys.putField(key, hash, name, Bytes.utf8(sum));
+        IndexUpdate index = new IndexUpdate(keys, key, hash);
+        if (present == null) {
+            index.added(name);
+        }
+        index.save();
         keys.put(key, hash.ofSize(hash.fields() + (present == null ? 1 : 0)));
         return Reply.text(sum);
     }
@@ -72,8 +77,8 @@ public final class HashCalls {
         long count = isMany ? words.integer() : 1;
         boolean withValues = words.has("withvalues");
         words.end();
-        Sets.checkCount(count, withValues);
-        List<Bytes> chosen = Sets.random(keys, key, hash, count, seed);
+        RandomElements.checkCount(count, withValues);
+        List<Bytes> chosen = RandomElements.choose(call, key, hash, count);
         if (!isMany) {
             return chosen.isEmpty() ? Reply.NIL : new Reply.Bulk(chosen.getFirst());
         }

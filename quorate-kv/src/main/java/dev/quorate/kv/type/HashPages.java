@@ -64,10 +64,7 @@ public final class HashPages {
                         found.add(new Reply.Bulk(name));
                         bytes[0] += name.length();
                         if (!page.namesOnly()) {
-                            found.add(
-                                    hash.kind() == Cell.SORTED_SET
-                                            ? new Reply.Real(ScoreOrder.scoreOf(value))
-                                            : new Reply.Bulk(value));
+                            found.add(replyOf(hash, value));
                             bytes[0] += value.length();
                         }
                     }
@@ -81,6 +78,14 @@ public final class HashPages {
         long mark = KeyPage.mark(last[0]);
         marks.put(position(hash, mark), last[0]);
         return mark;
+    }
+
+    private Reply replyOf(Cell hash, Bytes value) {
+        if (hash.kind() != Cell.SORTED_SET) {
+            return new Reply.Bulk(value);
+        }
+        Reply.Real score = new Reply.Real(ScoreOrder.scoreOf(value));
+        return keys.semantics().scansScoresAsText() ? Reply.text(score.text()) : score;
     }
 
     /// The name after the marked one. If that was deleted, or is too far to be found, the hash is

@@ -6,6 +6,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.request.KeyEvent;
@@ -33,6 +34,7 @@ public final class Hashes {
             return Elements.WRONG_TYPE;
         }
         Cell hash = old == null ? Cell.hash(keys.newStamp(set.key(), now), 0, Cell.NEVER) : old;
+        IndexUpdate index = new IndexUpdate(keys, set.key(), hash);
         long added = 0;
         for (int i = 0; i < set.namesAndValues().size(); i += 2) {
             Bytes name = set.namesAndValues().get(i);
@@ -40,9 +42,13 @@ public final class Hashes {
             if (exists && set.onlyIfAbsent()) {
                 return new Reply.Int(0);
             }
-            added += exists ? 0 : 1;
+            if (!exists) {
+                index.added(name);
+                added++;
+            }
             keys.putField(set.key(), hash, name, set.namesAndValues().get(i + 1));
         }
+        index.save();
         put(set.key(), hash, hash.fields() + added);
         return set.answer() == KvWrite.Answer.OK ? Reply.OK : new Reply.Int(added);
     }
@@ -53,13 +59,16 @@ public final class Hashes {
         if (hash == null || !hash.isHash()) {
             return hash == null ? new Reply.Int(0) : Elements.WRONG_TYPE;
         }
+        IndexUpdate index = new IndexUpdate(keys, key, hash);
         long removed = 0;
         for (Bytes name : names) {
             if (keys.field(key, hash, name) != null) {
                 keys.removeField(key, hash, name);
+                index.removed(name);
                 removed++;
             }
         }
+        index.save();
         if (removed == hash.fields()) {
             keys.remove(key);
         } else if (removed > 0) {
@@ -86,6 +95,11 @@ public final class Hashes {
             return new Reply.Failure("ERR increment or decrement would overflow");
         }
         keys.putField(increment.key(), hash, increment.name(), Bytes.utf8(Long.toString(sum)));
+        IndexUpdate index = new IndexUpdate(keys, increment.key(), hash);
+        if (present == null) {
+            index.added(increment.name());
+        }
+        index.save();
         put(increment.key(), hash, hash.fields() + (present == null ? 1 : 0));
         return new Reply.Int(sum);
     }

@@ -15,8 +15,15 @@ import dev.quorate.types.Bytes;
 /// @param words the arguments that were not read yet
 /// @param now log time, in microseconds
 /// @param seed for random elements; for streams also the time to which ages are measured
+/// @param number distinguishes the queries that have the same seed
 public record Invocation(
-        Keyspace keys, HashPages pages, DataCall request, Words words, long now, long seed) {
+        Keyspace keys,
+        HashPages pages,
+        DataCall request,
+        Words words,
+        long now,
+        long seed,
+        long number) {
     /// Longest value that the command may write, in bytes.
     int valueBytesMax() {
         return request.valueBytesMax();

@@ -181,7 +181,7 @@ public final class Lists {
                             .since(V2)
                             .emits(KeyEvent.LTRIM)
                             .doc("1.0.0", "O(N)", "Removes all but a part of a list.")
-                            .differs(Differences.SHIFTING)
+                            .differs(Differences.REMOVING)
                             .runs(Lists::trim),
                     LIST.write("rpop", -2, FAST)
                             .key(1)
@@ -358,10 +358,15 @@ public final class Lists {
         for (long i = 0; i < count; i++) {
             long position = list.first() + (atHead ? i : list.fields() - 1 - i);
             Bytes value = keys.field(key, list, name(position));
-            taken.addMoved(value == null ? Bytes.EMPTY : value);
+            if (keys.semantics().honoursCounts()) {
+                taken.add(value == null ? Bytes.EMPTY : value);
+            } else {
+                taken.addMoved(value == null ? Bytes.EMPTY : value);
+            }
         }
         for (long i = 0; i < count; i++) {
             keys.removeField(key, list, name(list.first() + (atHead ? i : list.fields() - 1 - i)));
+            elements.checkTaken(i);
         }
         shrink(key, list, atHead ? count : 0, list.fields() - count);
         return taken.items;
@@ -520,7 +525,6 @@ public final class Lists {
         return isFound[0] ? position[0] : -1;
     }
 
-    /// `LREM`: the elements behind the first removed one are written again.
     private Reply remove() {
         Bytes key = words.next();
         long count = words.integer();
@@ -529,6 +533,15 @@ public final class Lists {
         if (list == null) {
             return ZERO;
         }
+        if (!keys.semantics().worksOnSmallerSide()) {
+            return removeBeforeV4(key, list, count, wanted);
+        }
+        long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
+        return new Reply.Int(new ListRemoval(keys, key, list, count < 0).remove(wanted, most));
+    }
+
+    /// `LREM`: the elements behind the first removed one are written again.
+    private Reply removeBeforeV4(Bytes key, Cell list, long count, Bytes wanted) {
         long start = count < 0 ? 0 : find(key, list, wanted);
         if (start < 0) {
             return ZERO;
@@ -576,15 +589,16 @@ public final class Lists {
         }
         Span kept = Span.of(first, last, list.fields());
         long removed = list.fields() - kept.count();
+        boolean isUnlimited = keys.semantics().honoursCounts();
         if (kept.count() == 0) {
             keys.remove(key);
-        } else if (kept.count() < removed) {
+        } else if (kept.count() < removed && (kept.count() <= Elements.MOVED_MAX || !isUnlimited)) {
             // the others are removed later, like those of a removed list
             List<Bytes> values = part(key, list, kept.first(), kept.count());
             Cell fresh = Cell.list(keys.newStamp(key, now), 0, 0, list.expiryMicros());
             push(key, fresh, values, false);
         } else if (removed > 0) {
-            if (removed > Elements.MOVED_MAX) {
+            if (removed > Elements.MOVED_MAX && !isUnlimited) {
                 throw new LimitExceeded(
                         "ERR this command can remove at most " + Elements.MOVED_MAX + " elements");
             }
@@ -592,6 +606,7 @@ public final class Lists {
                 i = i == kept.first() ? i + kept.count() : i;
                 if (i < list.fields()) {
                     keys.removeField(key, list, name(list.first() + i));
+                    elements.checkTaken(i < kept.first() ? i : i - kept.count());
                 }
             }
             shrink(key, list, kept.first(), kept.count());

@@ -20,6 +20,12 @@ final class ScoreOrder {
         return Bytes.wrap(name.array());
     }
 
+    /// The first name behind the rows of all members with a score.
+    static Bytes behind(double score) {
+        long sorted = name(score, Bytes.EMPTY).asBuffer().getLong();
+        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(sorted + 1).array());
+    }
+
     /// What a row is about.
     static Scored parse(Bytes name) {
         ByteBuffer in = name.asBuffer();

@@ -1,5 +1,6 @@
 package dev.quorate.kv.type;
 
+import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class ScoreRanges {
     private static final String NO_SCORE = "ERR min or max is not a float";
     private static final String NO_NAME = "ERR min or max not valid string range item";
+
+    /// Up to this many members are passed one by one, which is cheaper than reading the index.
+    private static final int SKIPPED_MAX = 64;
 
     private final Keyspace keys;
     private boolean withScores;
@@ -127,6 +131,11 @@ final class ScoreRanges {
 
     /// Position of a member.
     long rank(Bytes key, Cell set, Bytes member, double score, boolean isBack) {
+        if (keys.semantics().indexesCollections()) {
+            Bytes name = ScoreOrder.name(score, member);
+            Ranks ranks = new Ranks(keys, key, set);
+            return isBack ? ranks.count(KeyPage.after(name), null) : ranks.count(Bytes.EMPTY, name);
+        }
         long[] before = {0};
         visit(
                 key,
@@ -170,8 +179,48 @@ final class ScoreRanges {
         boolean isNearEnd = from > size - 1 - to;
         long skipped = isNearEnd ? size - 1 - to : from;
         Found part = new Found(skipped, to - from + 1, false);
-        visit(key, set, isBack != isNearEnd, part::add);
+        if (keys.semantics().indexesCollections()) {
+            between(key, set, Bytes.EMPTY, null, isBack != isNearEnd, part);
+        } else {
+            visit(key, set, isBack != isNearEnd, part::add);
+        }
         found.members.addAll(isNearEnd ? part.members.reversed() : part.members);
+    }
+
+    /// Collects or counts the members whose rows lie in a range.
+    ///
+    /// @param to exclusive; null for no end
+    private void between(
+            Bytes key, Cell set, Bytes from, @Nullable Bytes to, boolean isBack, Found found) {
+        if (found.onlyCounts) {
+            found.number = new Ranks(keys, key, set).count(from, to);
+            return;
+        }
+        if (found.skipped >= set.fields()) {
+            return;
+        }
+        Bytes start = isBack ? to : from;
+        Ranks ranks = found.skipped > SKIPPED_MAX ? new Ranks(keys, key, set) : null;
+        if (ranks != null && ranks.isIndexed()) {
+            long edge = start == null ? set.fields() : ranks.count(Bytes.EMPTY, start);
+            long position = isBack ? edge - 1 - found.skipped : edge + found.skipped;
+            if (position < 0 || position >= set.fields()) {
+                return;
+            }
+            Bytes first = ranks.nameAt(position);
+            start = isBack ? KeyPage.after(first) : first;
+            found.skipped = 0;
+        }
+        Keyspace.KeyVisitor rows =
+                (name, _) ->
+                        Bytes.compareUnsigned(name, from) >= 0
+                                && (to == null || Bytes.compareUnsigned(name, to) < 0)
+                                && found.add(ScoreOrder.parse(name));
+        if (isBack || start == null) {
+            keys.visitFieldsBack(key, set.byScore(), start, rows);
+        } else {
+            keys.visitFields(key, set.byScore(), start, rows);
+        }
     }
 
     private void byScore(
@@ -182,6 +231,16 @@ final class ScoreRanges {
             boolean isBack,
             Found found) {
         if (set == null || low.score > high.score) {
+            return;
+        }
+        if (keys.semantics().indexesCollections()) {
+            between(
+                    key,
+                    set,
+                    low.row(/* isLow= */ true),
+                    high.row(/* isLow= */ false),
+                    isBack,
+                    found);
             return;
         }
         ScoreBound end = isBack ? low : high;
@@ -203,7 +262,7 @@ final class ScoreRanges {
         }
     }
 
-    /// All members are expected to have the same score, as in Redis.
+    /// All members are expected to have the same score, as in Redis. Otherwise all are compared.
     private void byName(
             Bytes key,
             @Nullable Cell set,
@@ -211,7 +270,14 @@ final class ScoreRanges {
             NameBound high,
             boolean isBack,
             Found found) {
-        if (set != null) {
+        if (set == null) {
+            return;
+        }
+        Double score = keys.semantics().indexesCollections() ? commonScore(key, set) : null;
+        if (score != null) {
+            Bytes from = low.row(score, /* isLow= */ true);
+            between(key, set, from, high.row(score, /* isLow= */ false), isBack, found);
+        } else {
             visit(
                     key,
                     set,
@@ -223,6 +289,13 @@ final class ScoreRanges {
                         return !isInside || found.add(one);
                     });
         }
+    }
+
+    /// The score of all members; null if they have several.
+    private @Nullable Double commonScore(Bytes key, Cell set) {
+        double lowest = ends(key, set, 1, /* highest= */ false).getFirst().score();
+        double highest = ends(key, set, 1, /* highest= */ true).getFirst().score();
+        return lowest == highest ? lowest : null;
     }
 
     /// One end of a range of scores.
@@ -240,6 +313,13 @@ final class ScoreRanges {
         boolean excludes(double other) {
             return isExclusive && other == score;
         }
+
+        /// The name at which the rows of the range begin, or before which they end.
+        Bytes row(boolean isLow) {
+            return isLow == isExclusive
+                    ? ScoreOrder.behind(score)
+                    : ScoreOrder.name(score, Bytes.EMPTY);
+        }
     }
 
     /// One end of a range of names.
@@ -254,6 +334,15 @@ final class ScoreRanges {
             if (!(isEnd && name.isEmpty()) && kind != '(' && kind != '[') {
                 throw new RefusedWrite(NO_NAME);
             }
+        }
+
+        /// As [ScoreBound#row], among members of one score.
+        Bytes row(double score, boolean isLow) {
+            if (kind == '+') {
+                return ScoreOrder.behind(score);
+            }
+            boolean isBehind = kind != '-' && isLow == (kind == '(');
+            return ScoreOrder.name(score, isBehind ? KeyPage.after(name) : name);
         }
 
         /// Whether a member is on the side of the range.

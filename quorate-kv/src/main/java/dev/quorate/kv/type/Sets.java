@@ -7,8 +7,8 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
@@ -16,8 +16,8 @@ import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Executes commands on sets. Each member is the name of a row.
@@ -104,14 +104,12 @@ public final class Sets {
                             .since(V2)
                             .emits(KeyEvent.SPOP)
                             .doc("1.0.0", "O(N)", "Takes random members from a set.")
-                            .differs(Differences.RANDOM)
                             .runs(Sets::pop),
                     SET.read("srandmember", -2)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
                             .doc("1.0.0", "O(N)", "Returns random members of a set.")
-                            .differs(Differences.RANDOM)
                             .runs(Sets::sample),
                     SET.write("srem", -3, FAST)
                             .key(1)
@@ -142,9 +140,6 @@ public final class Sets {
                             .differs(Differences.STORING)
                             .runs(sets -> sets.store(SetOperation.UNION)));
 
-    /// Members from which random ones are chosen.
-    private static final int CHOICE_MAX = 1_000;
-
     private static final Reply ZERO = new Reply.Int(0);
     private static final Reply ONE = new Reply.Int(1);
 
@@ -152,7 +147,6 @@ public final class Sets {
     private final Invocation call;
     private final Words words;
     private final long now;
-    private final long seed;
     private final Elements elements;
 
     public Sets(Invocation call) {
@@ -160,7 +154,6 @@ public final class Sets {
         this.call = call;
         this.words = call.words();
         this.now = call.now();
-        this.seed = call.seed();
         this.elements = new Elements(keys);
     }
 
@@ -224,7 +217,7 @@ public final class Sets {
         Cell set = elements.find(key, Cell.SET, now);
         boolean isMany = words.hasMore();
         long count = isMany ? words.integer() : 1;
-        List<Bytes> chosen = random(keys, key, set, count, seed);
+        List<Bytes> chosen = RandomElements.choose(call, key, set, count);
         return isMany
                 ? new Reply.Sequence(Elements.bulks(chosen))
                 : chosen.isEmpty() ? Reply.NIL : new Reply.Bulk(chosen.getFirst());
@@ -253,13 +246,16 @@ public final class Sets {
     }
 
     private Reply add(Bytes key, Cell set, List<Bytes> members) {
+        IndexUpdate index = new IndexUpdate(keys, key, set);
         long added = 0;
         for (Bytes member : members) {
             if (keys.field(key, set, member) == null) {
                 keys.putField(key, set, member, Bytes.EMPTY);
+                index.added(member);
                 added++;
             }
         }
+        index.save();
         if (added > 0) {
             elements.save(key, set, set.fields() + added);
         }
@@ -268,15 +264,21 @@ public final class Sets {
 
     private Reply remove(Bytes key, List<Bytes> members) {
         Cell set = elements.find(key, Cell.SET, now);
+        if (set == null) {
+            return ZERO;
+        }
+        IndexUpdate index = new IndexUpdate(keys, key, set);
         long removed = 0;
         for (Bytes member : members) {
-            if (has(key, set, member) && set != null) {
+            if (has(key, set, member)) {
                 keys.removeField(key, set, member);
+                index.removed(member);
                 removed++;
                 elements.checkTaken(removed);
             }
         }
-        if (removed > 0 && set != null) {
+        index.save();
+        if (removed > 0) {
             elements.save(key, set, set.fields() - removed);
         }
         return new Reply.Int(removed);
@@ -311,7 +313,7 @@ public final class Sets {
         List<Bytes> chosen =
                 set != null && count >= set.fields()
                         ? members(key, set)
-                        : random(keys, key, set, count, seed);
+                        : RandomElements.choose(call, key, set, count);
         if (set != null && chosen.size() == set.fields()) {
             keys.remove(key);
         } else {
@@ -320,43 +322,6 @@ public final class Sets {
         return isMany
                 ? new Reply.Members(Elements.bulks(chosen))
                 : chosen.isEmpty() ? Reply.NIL : new Reply.Bulk(chosen.getFirst());
-    }
-
-    /// Refuses the counts that Redis refuses, because it doubles them for names with values.
-    static void checkCount(long count, boolean withValues) {
-        if (withValues && (count > Long.MAX_VALUE / 2 || count < -Long.MAX_VALUE / 2)) {
-            throw new RefusedWrite("ERR value is out of range");
-        }
-    }
-
-    /// Names of random rows, among the first ones.
-    ///
-    /// @param count if negative, names may occur several times
-    static List<Bytes> random(
-            Keyspace keys, Bytes key, @Nullable Cell cell, long count, long seed) {
-        if (cell == null || count == 0) {
-            return List.of();
-        }
-        long wanted = keys.semantics().count(Math.abs(Math.max(count, -Long.MAX_VALUE)));
-        long choice = Math.max(CHOICE_MAX, count < 0 ? 0 : wanted);
-        Elements.Collected first = new Elements.Collected();
-        keys.visitFields(
-                key,
-                cell,
-                Bytes.EMPTY,
-                (name, _) -> first.add(name) && first.items.size() < choice);
-        SplittableRandom random = new SplittableRandom(seed);
-        Elements.Collected chosen = new Elements.Collected();
-        List<Bytes> left = first.items;
-        for (long i = 0; i < wanted && !left.isEmpty(); i++) {
-            int at = random.nextInt(left.size());
-            chosen.add(left.get(at));
-            if (count > 0) {
-                left.set(at, left.getLast());
-                left.removeLast();
-            }
-        }
-        return chosen.items;
     }
 
     private interface MemberVisitor {
@@ -374,6 +339,10 @@ public final class Sets {
         List<@Nullable Cell> sets = new ArrayList<>();
         for (Bytes key : from) {
             sets.add(elements.find(key, Cell.SET, now));
+        }
+        if (operation == SetOperation.INTERSECTION && keys.semantics().worksOnSmallerSide()) {
+            intersect(from, sets, visitor);
+            return;
         }
         boolean isUnion = operation == SetOperation.UNION;
         boolean isIntersection = operation == SetOperation.INTERSECTION;
@@ -396,5 +365,26 @@ public final class Sets {
                                 || visitor.member(member);
                     });
         }
+    }
+
+    private void intersect(List<Bytes> from, List<@Nullable Cell> sets, MemberVisitor visitor) {
+        record Source(Bytes key, Cell set) {}
+        List<Source> sources = new ArrayList<>();
+        for (int i = 0; i < from.size(); i++) {
+            Cell set = sets.get(i);
+            if (set == null) {
+                return;
+            }
+            sources.add(new Source(from.get(i), set));
+        }
+        sources.sort(Comparator.comparingLong(source -> source.set().fields()));
+        Source smallest = sources.removeFirst();
+        keys.visitFields(
+                smallest.key(),
+                smallest.set(),
+                Bytes.EMPTY,
+                (member, _) ->
+                        !sources.stream().allMatch(other -> has(other.key(), other.set(), member))
+                                || visitor.member(member));
     }
 }

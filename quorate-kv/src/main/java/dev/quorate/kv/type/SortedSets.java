@@ -7,6 +7,7 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.Blocking;
@@ -53,7 +54,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZPOPMAX)
                             .doc(
                                     "5.0.0",
-                                    "O(1)",
+                                    "O(log(N))",
                                     "Takes the member with the highest score, or waits for one.")
                             .differs(Differences.WAITING)
                             .runs(sets -> sets.popFirst(/* highest= */ true)),
@@ -66,7 +67,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZPOPMIN)
                             .doc(
                                     "5.0.0",
-                                    "O(1)",
+                                    "O(log(N))",
                                     "Takes the member with the lowest score, or waits for one.")
                             .differs(Differences.WAITING)
                             .runs(sets -> sets.popFirst(/* highest= */ false)),
@@ -90,7 +91,7 @@ public final class SortedSets {
                             .read("zcount", 4, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("2.0.0", "O(N)", "Counts members by score.")
+                            .doc("2.0.0", "O(log(N))", "Counts members by score.")
                             .runs(sets -> sets.count(Syntax.SCORES)),
                     SORTED_SET
                             .read("zdiff", -3)
@@ -119,7 +120,7 @@ public final class SortedSets {
                             .key(1)
                             .since(V2)
                             .emits(KeyEvent.ZINCR)
-                            .doc("1.2.0", "O(1)", "Adds to the score of a member.")
+                            .doc("1.2.0", "O(log(N))", "Adds to the score of a member.")
                             .runs(SortedSets::increment),
                     SORTED_SET
                             .read("zinter", -3)
@@ -146,7 +147,7 @@ public final class SortedSets {
                             .read("zlexcount", 4, FAST)
                             .key(1)
                             .since(V2)
-                            .doc("2.8.9", "O(N)", "Counts members by name.")
+                            .doc("2.8.9", "O(log(N))", "Counts members by name.")
                             .runs(sets -> sets.count(Syntax.NAMES)),
                     SORTED_SET
                             .write("zmpop", -4)
@@ -187,28 +188,30 @@ public final class SortedSets {
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
                             .doc("6.2.0", "O(N)", "Returns random members of a sorted set.")
-                            .differs(Differences.RANDOM)
                             .runs(SortedSets::sample),
                     SORTED_SET
                             .read("zrange", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.2.0", "O(N)", "Returns members by position, score or name.")
+                            .doc(
+                                    "1.2.0",
+                                    "O(log(N)+M)",
+                                    "Returns members by position, score or name.")
                             .runs(sets -> sets.range(Syntax.GENERAL)),
                     SORTED_SET
                             .read("zrangebylex", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.8.9", "O(N)", "Returns members by name.")
+                            .doc("2.8.9", "O(log(N)+M)", "Returns members by name.")
                             .runs(sets -> sets.range(Syntax.NAMES)),
                     SORTED_SET
                             .read("zrangebyscore", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("1.0.5", "O(N)", "Returns members by score.")
+                            .doc("1.0.5", "O(log(N)+M)", "Returns members by score.")
                             .runs(sets -> sets.range(Syntax.SCORES)),
                     SORTED_SET
                             .write("zrangestore", -5, DENYOOM)
@@ -224,7 +227,7 @@ public final class SortedSets {
                             .since(V2)
                             .doc(
                                     "2.0.0",
-                                    "O(N)",
+                                    "O(log(N))",
                                     "Returns the position of a member, by ascending score.")
                             .runs(sets -> sets.rank(/* highest= */ false)),
                     SORTED_SET
@@ -240,7 +243,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZREMRANGEBYLEX)
                             .doc("2.8.9", "O(N)", "Removes members by name.")
-                            .differs(Differences.STORING)
+                            .differs(Differences.REMOVING)
                             .runs(sets -> sets.removeRange(Syntax.NAMES)),
                     SORTED_SET
                             .write("zremrangebyrank", 4)
@@ -248,7 +251,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZREMRANGEBYRANK)
                             .doc("2.0.0", "O(N)", "Removes members by position.")
-                            .differs(Differences.STORING)
+                            .differs(Differences.REMOVING)
                             .runs(sets -> sets.removeRange(Syntax.POSITIONS)),
                     SORTED_SET
                             .write("zremrangebyscore", 4)
@@ -256,7 +259,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZREMRANGEBYSCORE)
                             .doc("1.2.0", "O(N)", "Removes members by score.")
-                            .differs(Differences.STORING)
+                            .differs(Differences.REMOVING)
                             .runs(sets -> sets.removeRange(Syntax.SCORES)),
                     SORTED_SET
                             .read("zrevrange", -4)
@@ -265,7 +268,7 @@ public final class SortedSets {
                             .since(V2)
                             .doc(
                                     "1.2.0",
-                                    "O(N)",
+                                    "O(log(N)+M)",
                                     "Returns members by position, highest scores first.")
                             .runs(sets -> sets.range(Syntax.POSITIONS_BACK)),
                     SORTED_SET
@@ -273,14 +276,17 @@ public final class SortedSets {
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.8.9", "O(N)", "Returns members by name, last ones first.")
+                            .doc(
+                                    "2.8.9",
+                                    "O(log(N)+M)",
+                                    "Returns members by name, last ones first.")
                             .runs(sets -> sets.range(Syntax.NAMES_BACK)),
                     SORTED_SET
                             .read("zrevrangebyscore", -4)
                             .key(1)
                             .reply(ReplySize.MANY_VALUES)
                             .since(V2)
-                            .doc("2.2.0", "O(N)", "Returns members by score, highest first.")
+                            .doc("2.2.0", "O(log(N)+M)", "Returns members by score, highest first.")
                             .runs(sets -> sets.range(Syntax.SCORES_BACK)),
                     SORTED_SET
                             .read("zrevrank", -3, FAST)
@@ -288,7 +294,7 @@ public final class SortedSets {
                             .since(V2)
                             .doc(
                                     "2.0.0",
-                                    "O(N)",
+                                    "O(log(N))",
                                     "Returns the position of a member, by descending score.")
                             .runs(sets -> sets.rank(/* highest= */ true)),
                     SORTED_SET
@@ -334,7 +340,6 @@ public final class SortedSets {
     private final Invocation call;
     private final Words words;
     private final long now;
-    private final long seed;
     private final Elements elements;
     private final ScoreRanges ranges;
     private final CombinedScores combined;
@@ -344,7 +349,6 @@ public final class SortedSets {
         this.call = call;
         this.words = call.words();
         this.now = call.now();
-        this.seed = call.seed();
         this.elements = new Elements(keys);
         this.ranges = new ScoreRanges(keys);
         this.combined = new CombinedScores(keys);
@@ -398,7 +402,12 @@ public final class SortedSets {
         Cell set = find(key);
         Change change = new Change(key);
         List<ScoreOrder.Scored> found = ranges.range(key, set, words, syntax);
-        Elements.checkMoved(found.size());
+        if (!keys.semantics().honoursCounts()) {
+            Elements.checkMoved(found.size());
+        } else if (set != null && found.size() == set.fields()) {
+            keys.remove(key);
+            return new Reply.Int(found.size());
+        }
         for (ScoreOrder.Scored one : found) {
             change.remove(one.member());
         }
@@ -466,8 +475,8 @@ public final class SortedSets {
         long count = isMany ? words.integer() : 1;
         boolean withScores = words.has("withscores");
         words.end();
-        Sets.checkCount(count, withScores);
-        List<Bytes> chosen = Sets.random(keys, key, set, count, seed);
+        RandomElements.checkCount(count, withScores);
+        List<Bytes> chosen = RandomElements.choose(call, key, set, count);
         if (!isMany) {
             return chosen.isEmpty() ? Reply.NIL : new Reply.Bulk(chosen.getFirst());
         }
@@ -657,6 +666,7 @@ public final class SortedSets {
         private final Bytes key;
 
         private @Nullable Cell set;
+        private @Nullable IndexUpdate index;
         private long added;
         private long changed;
         private long removed;
@@ -700,9 +710,11 @@ public final class SortedSets {
                 }
                 if (old != null) {
                     keys.removeField(key, own.byScore(), ScoreOrder.name(old, member));
+                    index(own).removed(ScoreOrder.name(old, member));
                 }
                 keys.putField(key, own, member, ScoreOrder.score(score));
                 keys.putField(key, own.byScore(), ScoreOrder.name(score, member), Bytes.EMPTY);
+                index(own).added(ScoreOrder.name(score, member));
                 added += old == null ? 1 : 0;
                 changed += old == null ? 0 : 1;
             }
@@ -714,13 +726,24 @@ public final class SortedSets {
             if (old != null && set != null) {
                 keys.removeField(key, set, member);
                 keys.removeField(key, set.byScore(), ScoreOrder.name(old, member));
+                index(set).removed(ScoreOrder.name(old, member));
                 removed++;
                 elements.checkTaken(removed);
             }
         }
 
+        private IndexUpdate index(Cell own) {
+            if (index == null) {
+                index = new IndexUpdate(keys, key, own);
+            }
+            return index;
+        }
+
         /// Returns the number of removed members.
         long save() {
+            if (set != null) {
+                index(set).save();
+            }
             if (set != null && added + changed + removed > 0) {
                 elements.save(key, set, set.fields() + added - removed);
             }

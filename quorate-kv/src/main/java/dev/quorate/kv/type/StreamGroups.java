@@ -60,7 +60,7 @@ final class StreamGroups {
                 Cell cell = existing(key, now);
                 StreamGroup group = require(keys, key, cell, name);
                 StreamHeader stream = StreamHeader.of(cell);
-                group.last = start(start, stream.last());
+                group.last = startOrEnd(start, stream.last());
                 group.read = read;
                 group.save();
                 keys.put(key, cell);
@@ -111,6 +111,14 @@ final class StreamGroups {
                     "ERR XGROUP needs a key that exists: CREATE makes it with the option MKSTREAM");
         }
         return cell;
+    }
+
+    private StreamId startOrEnd(Bytes text, StreamId last) {
+        return switch (keys.semantics().setsGroupsToEnds() ? text.toUtf8() : "") {
+            case "-" -> StreamId.ZERO;
+            case "+" -> StreamId.LAST;
+            default -> start(text, last);
+        };
     }
 
     private static StreamId start(Bytes text, StreamId last) {

@@ -54,7 +54,6 @@ class RefusedCommandsTest {
     @CsvSource({
         "sadd {k}a, sunionstore {k}t {k}a",
         "zadd {k}a, zrangestore {k}t {k}a 0 -1",
-        "zadd {k}a, zremrangebyrank {k}a 0 -1",
         "zadd {k}a, copy {k}a {k}t replace",
     })
     @Tag("full")

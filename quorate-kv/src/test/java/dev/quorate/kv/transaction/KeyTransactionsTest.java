@@ -101,6 +101,21 @@ class KeyTransactionsTest {
     }
 
     @Test
+    void anIndexComesWithItsKeyAndIsKeptRight() throws IOException {
+        last("ZADD a" + numbered(" # m#", 3_000), "SADD s" + numbered(" #", 3_000));
+
+        last("MULTI", "ZADD a 5000 last", "SADD s 1500x", "EXEC");
+
+        assertThat(lastRun().roundTrips).isZero();
+        assertThat(last("MULTI", "ZREM a m7", "RENAME a b", "ZRANK b last", "EXEC"))
+                .isEqualTo("[:1, +OK, :2999]");
+        assertThat(last("ZRANK b m2000")).isEqualTo(":1999");
+        assertThat(last("SRANDMEMBER s 3001")).contains("1500x");
+        last("DEL b s");
+        assertThat(cluster.storedBytes()).isLessThan(200);
+    }
+
+    @Test
     void longStringsAreFetchedTogetherAndOnlyIfNeeded() throws IOException {
         last("MSET" + numbered(" k# " + "x".repeat(20_000), 10));
         assertThat(last("MGET" + numbered(" k#", 10))).hasSize(200_020);

@@ -120,6 +120,14 @@ final class KvScan implements StateScan {
             return;
         }
         add(vshard, row, value);
+        if (cell != null && cell.mayHaveIndex()) {
+            long stamp = cell.index().stamp();
+            ranges.addFirst(
+                    new Range(
+                            Content.ELEMENTS,
+                            rows.field(vshard, stamp, Bytes.EMPTY),
+                            rows.field(vshard, stamp + 1, Bytes.EMPTY)));
+        }
         if (cell != null && cell.isCollection()) {
             long last = cell.kind() == Cell.SORTED_SET ? cell.byScore().stamp() : cell.stamp();
             ranges.addFirst(

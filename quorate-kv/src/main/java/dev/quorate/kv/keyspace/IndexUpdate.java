@@ -41,7 +41,7 @@ public final class IndexUpdate {
         this.keys = keys;
         this.key = key;
         this.cell = cell;
-        this.index = RankIndex.of(keys, key, cell);
+        this.index = new RankIndex(cell, name -> keys.uncountedField(key, cell.index(), name));
     }
 
     /// A row under [Cell#ordered] is new.
@@ -240,7 +240,10 @@ public final class IndexUpdate {
             keys.putField(key, cell.index(), IndexNode.shapeName(node.number), node.shape());
         }
         if (node.hasNewCounts) {
-            keys.putField(key, cell.index(), IndexNode.countsName(node.number), node.counts());
+            // one step, so that scripts can write about as many elements as without an index
+            keys.work().add(1);
+            keys.putUncountedField(
+                    key, cell.index(), IndexNode.countsName(node.number), node.counts());
         }
         node.parts.forEach(this::write);
     }

@@ -470,6 +470,13 @@ public final class Keyspace {
         return fields.get(fieldRow(key, hash, name));
     }
 
+    /// Like [#putField], without the steps.
+    void putUncountedField(Bytes key, Cell hash, Bytes name, Bytes value) {
+        Bytes row = fieldRow(key, hash, name);
+        work.keep(row, value.length());
+        setRow(row, value);
+    }
+
     /// Sets a field. The caller also puts the hash, with the new number of fields.
     public void putField(Bytes key, Cell hash, Bytes name, Bytes value) {
         change(fieldRow(key, hash, name), value);

@@ -54,7 +54,7 @@ public final class RankIndex {
         top = new Part(Bytes.EMPTY, root, cell.fields());
     }
 
-    /// Opens the index of a key. Looking for it takes no steps: entries of cluster version 3 do so.
+    /// Opens the index of a key. Looking for it takes no steps: `COPY` of version 3 does so, too.
     public static RankIndex of(Keyspace keys, Bytes key, Cell cell) {
         return new RankIndex(
                 cell,

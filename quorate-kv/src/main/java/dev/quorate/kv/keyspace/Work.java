@@ -77,6 +77,11 @@ public final class Work {
     /// Counts a row that is written or removed.
     void write(Bytes row, int valueBytes) {
         row(valueBytes);
+        keep(row, valueBytes);
+    }
+
+    /// Counts only the memory of such a row.
+    void keep(Bytes row, int valueBytes) {
         Integer before = rows.put(row, valueBytes);
         keptBytes += row.length() + valueBytes - (before == null ? 0 : before);
     }

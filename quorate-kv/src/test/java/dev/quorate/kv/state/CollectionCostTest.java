@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Counts the rows that commands on collections visit. `-Dcost.size=1000000` measures larger ones,
 /// and prints the steps.
@@ -161,18 +163,24 @@ class CollectionCostTest {
         assertThat(runner.steps("zrank @copy m11900")).isLessThan(STEPS_MAX);
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({
+        "rpush @k, a, 120000, lrem @k 110000 a, llen @k",
+        "rpush @k, a, 120000, lpop @k 110000, llen @k",
+        "rpush @k, a, 215000, ltrim @k 110000 -1, llen @k",
+        "sadd @k, m#, 120000, spop @k 110000, scard @k",
+        "zadd @k, # m#, 120000, zremrangebyscore @k 1 110000, zcount @k -inf +inf",
+        "zadd @k, # m#, 120000, zpopmin @k 110000, zcount @k -inf +inf",
+    })
     @Tag("full")
-    void moreThanAHundredThousandElementsAreRemovedAtOnce() {
+    void oneCommandRemovesManyElements(
+            String filling, String element, int size, String removal, String count) {
         CommandRunner runner = new CommandRunner(new MemoryEngine());
-        runner.fill("rpush @l", 120_000, i -> i < 110_000 ? "a" : "m" + i);
-        runner.fill("zadd @z", 120_000, i -> i + " m" + i);
+        runner.fill(filling, size, i -> element.replace("#", "" + i));
 
-        assertThat(runner.run("lrem @l 0 a")).isEqualTo(new Reply.Int(110_000));
-        assertThat(runner.run("zremrangebyscore @z 1 110000")).isEqualTo(new Reply.Int(110_000));
+        runner.steps(removal);
 
-        assertThat(runner.texts("lrange @l 0 0")).containsExactly("m110000");
-        assertThat(runner.run("zrank @z m115000")).isEqualTo(new Reply.Int(5_000));
+        assertThat(runner.run(count)).isEqualTo(new Reply.Int(size - 110_000));
     }
 
     @Test

@@ -37,8 +37,10 @@ final class CommandMix {
                             "hset @h I V;hset @h N V;hdel @h I;pexpire @h T;del @h",
                             "hget @h I;hgetall @h;hlen @h"),
                     new Family(
-                            "sadd @e I;sadd @e N N N N N N;sadd @e N N N N N N N N N N N N;srem @e"
-                                    + " I;pexpire @e T;del @e",
+                            // the largest one gives the set a rank index
+                            "sadd @e I;sadd @e N N N N N N;sadd @e"
+                                    + " N".repeat(128)
+                                    + ";srem @e I;pexpire @e T;del @e",
                             "sismember @e I;smembers @e;scard @e"),
                     new Family(
                             "zadd @z N I;zadd @z I N;zrem @z I;zpopmin @z;pexpire @z T",

@@ -1,5 +1,6 @@
 package dev.quorate.app.redisdata;
 
+import dev.quorate.kv.request.Database;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.ValueCommands;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether the store can hold a key, without asking a cluster.
 final class KeyFit {
     /// Number of databases of the plain port.
-    static final int DATABASES = 16;
+    static final int DATABASES = Database.COUNT;
 
     private KeyFit() {}
 

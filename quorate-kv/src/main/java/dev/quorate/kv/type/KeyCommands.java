@@ -46,7 +46,7 @@ public final class KeyCommands {
                     new CommandFamily<CallHandler<KeyCommands>>(CommandGroup.SERVER)
                             .read("memory", -3)
                             .key(2)
-                            .subcommands("doctor help malloc-stats purge stats usage")
+                            .subcommands("help usage")
                             .since(ClusterVersion.V4)
                             .doc("4.0.0", "O(1)", "Estimates the size of a key.")
                             .differs(

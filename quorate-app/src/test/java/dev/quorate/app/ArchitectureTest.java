@@ -164,7 +164,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "transport", "node", "admin", "kv", "sim", "app"})
+    @ValueSource(strings = {"storage", "transport", "node", "admin", "lua", "kv", "sim", "app"})
     void packagesHaveNoCycles(String module) {
         slices().matching("dev.quorate." + module + ".(**)")
                 .should()
@@ -212,7 +212,8 @@ class ArchitectureTest {
     @CsvSource({"dev.quorate.kv, dev.quorate.kv", "dev.quorate.app, quorate.app"})
     void automaticModulesUseOnlyWhatIsExportedToThem(String root, String module)
             throws IOException {
-        List<String> readable = new ArrayList<>(List.of(root + "..", "dev.quorate.kv.."));
+        List<String> readable =
+                new ArrayList<>(List.of(root + "..", "dev.quorate.kv..", "dev.quorate.lua.."));
         readable.addAll(
                 find(
                         "exports (\\S+)(;| to[^;]*\\s" + Pattern.quote(module) + "[,;])",

@@ -2,9 +2,12 @@ package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
@@ -132,7 +135,7 @@ final class StoreOracle implements StoreMachine.Observer {
     /// Registers a call before it is sent; null if an equal write is open, from which it could not
     /// be told apart.
     @Nullable Sent send(RedisCall call) {
-        KvWrite write = call.kind() == RedisCall.Kind.WRITE ? direct.encode(call) : null;
+        KvWrite write = call.kind() == RedisCall.Kind.WRITE ? byDigest(direct.encode(call)) : null;
         if (open.containsKey(write)) {
             return null;
         }
@@ -180,12 +183,15 @@ final class StoreOracle implements StoreMachine.Observer {
         } else if (!command.command().isEmpty()
                 && KvStateMachine.stepOf(command.command()) == null) {
             writesOf(WriteCodec.decode(command.command()), result)
-                    .forEach(write -> written(group, write, command.stampMicros()));
+                    .forEach(write -> written(group, byDigest(write), command.stampMicros()));
         }
     }
 
     /// The writes of clients that an entry has executed.
     private static List<KvWrite> writesOf(KvWrite entry, Bytes result) {
+        if (result.equals(ReplyCodec.encode(NamedScripts.MISSING))) {
+            return List.of();
+        }
         if (entry instanceof KvWrite.Batch(List<KvWrite> writes)) {
             return writes.subList(0, ((Reply.Sequence) ReplyCodec.decode(result)).items().size());
         }
@@ -197,6 +203,22 @@ final class StoreOracle implements StoreMachine.Observer {
                     .toList();
         }
         return List.of(entry);
+    }
+
+    /// The same write, whether a node logs the texts of its scripts or their digests.
+    private static KvWrite byDigest(KvWrite write) {
+        return NamedScripts.replacing(
+                write,
+                call ->
+                        new ScriptCall(
+                                call.slot(),
+                                call.digest().isEmpty()
+                                        ? CompiledScript.of(call.script()).digest()
+                                        : call.digest(),
+                                call.keys(),
+                                call.arguments(),
+                                call.valueBytesMax(),
+                                call.permissions()));
     }
 
     private void written(GroupId group, KvWrite write, long stampMicros) {

@@ -15,6 +15,8 @@ record StoredRows(long hash, int userRows) {
     private static final int STATUS = 0;
     private static final int WATCHED = 2;
     private static final int REMEMBERED = 3;
+    private static final int ELEMENT = 4;
+    private static final int STAMP_AT = 3;
 
     static StoredRows of(StateMachine machine) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -32,9 +34,14 @@ record StoredRows(long hash, int userRows) {
             Bytes row = Bytes.read(in, keyBytes + in.getInt());
             if (row.at(0) != STATUS || (keyBytes > 1 && row.at(1) == WATCHED)) {
                 hash = hash * 1_000_003 + row.hashCode();
-                userRows += row.at(0) == REMEMBERED || row.at(0) == STATUS ? 0 : 1;
+                userRows += row.at(0) == REMEMBERED || row.at(0) == STATUS || isScript(row) ? 0 : 1;
             }
         }
         return new StoredRows(hash, userRows);
+    }
+
+    /// Scripts are elements with the timestamps 0 and 1. They outlive all keys.
+    private static boolean isScript(Bytes row) {
+        return row.at(0) == ELEMENT && row.asBuffer().getLong(STAMP_AT) >>> 1 == 0;
     }
 }

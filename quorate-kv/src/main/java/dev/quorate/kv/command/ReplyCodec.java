@@ -26,7 +26,7 @@ public final class ReplyCodec {
     /// Precedes the result of an entry that has published, from cluster version 4 on.
     private static final int PUBLISHED = 30;
 
-    private static final int DEPTH_MAX = 8;
+    private static final int DEPTH_MAX = 104;
 
     private ReplyCodec() {}
 

@@ -487,6 +487,19 @@ public final class Keyspace {
         change(fieldRow(key, hash, name), null);
     }
 
+    /// An element under a timestamp that no collection has; null if there is none. Not counted as
+    /// [Work], so that a cache may save the read.
+    public @Nullable Bytes reservedField(int vshard, long stamp, Bytes name) {
+        return fields.get(rows.field(vshard, stamp, name));
+    }
+
+    /// Sets such an element.
+    ///
+    /// @param value null to remove it
+    public void putReservedField(int vshard, long stamp, Bytes name, @Nullable Bytes value) {
+        change(rows.field(vshard, stamp, name), value);
+    }
+
     /// Changes a row of a vShard that is no data row.
     private void change(Bytes row, @Nullable Bytes value) {
         work.write(row, value == null ? 0 : value.length());

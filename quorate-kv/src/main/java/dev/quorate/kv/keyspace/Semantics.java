@@ -48,6 +48,13 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V4;
     }
 
+    /// Whether entries may name scripts by their digest, and scripts have 64-bit integers in
+    /// formats, the types of RESP version 3, a header and a seed. Before, they ran on another
+    /// engine.
+    public boolean namesScripts() {
+        return version >= ClusterVersion.V4;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -16,7 +16,7 @@ public final class Work {
     public static final long STEPS_MAX = LuaInterpreter.STEPS_MAX;
 
     /// For starting a script.
-    public static final long SCRIPT = 1_000;
+    public static final long SCRIPT = 100;
 
     /// For reading or writing a row by its name.
     private static final long ROW = 10;
@@ -41,9 +41,13 @@ public final class Work {
     /// The same for earlier entries that were not written to the engine yet.
     private long earlierBytes;
 
+    /// Steps that the Lua engine of cluster versions up to 3 may have counted in addition.
+    private long doubtfulSteps;
+
     /// Begins an entry or a query.
     public void begin(long steps) {
         left = steps;
+        doubtfulSteps = 0;
         earlierBytes += keptBytes;
         keptBytes = 0;
         rows = rows.isEmpty() ? rows : new HashMap<>();
@@ -61,6 +65,21 @@ public final class Work {
 
     public void add(long steps) {
         left -= steps;
+    }
+
+    /// Counts steps that only the former Lua engine may have taken.
+    public void addDoubtful(long steps) {
+        doubtfulSteps += steps;
+    }
+
+    /// Steps that were certainly left with the former Lua engine.
+    public long certainlyLeft() {
+        return left - doubtfulSteps;
+    }
+
+    /// Whether the former Lua engine may have left no steps.
+    public boolean isInDoubt() {
+        return doubtfulSteps > 0 && certainlyLeft() < 0;
     }
 
     /// Counts bytes that are copied or compared.

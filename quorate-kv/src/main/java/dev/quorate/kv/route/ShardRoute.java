@@ -7,6 +7,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
@@ -164,8 +165,18 @@ public final class ShardRoute {
     ///
     /// @param times receives where the time went, if that was more than a millisecond
     /// @param published runs before the reply if the entry has published, from cluster version 4 on
-    public CompletableFuture<Reply> write(
-            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
+    public CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
+        if (!NamedScripts.hasTexts(write)) {
+            return submit(slot, write, times, published);
+        }
+        return submit(slot, NamedScripts.withoutTexts(write), times, published)
+                .thenCompose(reply ->
+                        reply.equals(NamedScripts.MISSING)
+                                ? submit(slot, NamedScripts.withTextsOnce(write), times, published)
+                                : CompletableFuture.completedFuture(reply));
+    }
+
+    private CompletableFuture<Reply> submit(int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
         Bytes command = WriteCodec.encode(write, cluster.version());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(

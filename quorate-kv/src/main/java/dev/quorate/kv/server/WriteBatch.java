@@ -3,17 +3,22 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Pipelined writes to one slot that are sent as one log entry.
 ///
@@ -32,6 +37,7 @@ final class WriteBatch {
 
     private final int version;
     private final List<Plan.Write> writes = new ArrayList<>(1);
+    private final Set<Bytes> scripts = new HashSet<>();
     private long bytes;
 
     /// @param version of the cluster
@@ -48,8 +54,20 @@ final class WriteBatch {
         bytes +=
                 isPlain
                         ? request.requestBytes() + (long) ARGUMENT_BYTES * request.request().size()
-                        : WriteCodec.encode(next.write()).length();
+                        : WriteCodec.encode(NamedScripts.withoutTexts(next.write())).length()
+                                + newTextBytes(next.write());
         return (writes.isEmpty() || fits(writes.getFirst(), next)) && writes.add(next);
+    }
+
+    /// The entry has the text of each script once, if its vShard does not keep them.
+    private long newTextBytes(KvWrite write) {
+        long sum = 0;
+        for (ScriptCall call : NamedScripts.callsOf(write)) {
+            if (call.mode() == ScriptCall.ScriptMode.KEEP && scripts.add(call.digest())) {
+                sum += call.script().length();
+            }
+        }
+        return sum;
     }
 
     private boolean fits(Plan.Write first, Plan.Write next) {

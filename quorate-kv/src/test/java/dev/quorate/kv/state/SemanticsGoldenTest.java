@@ -48,7 +48,18 @@ class SemanticsGoldenTest {
             Files.writeString(file(version), actual);
         }
 
-        assertThat(file(version)).hasContent(actual.toString());
+        assertThat(pinned(actual.toString(), version))
+                .isEqualTo(pinned(Files.readString(file(version)), version));
+    }
+
+    /// The file of version 3 was made with another Lua engine, whose steps and addresses cannot be
+    /// reproduced (ADR 25).
+    private static String pinned(String transcript, int version) {
+        return version > ClusterVersion.V3
+                ? transcript
+                : transcript
+                        .replaceAll("(?m)(\\blua .*\\n.* steps=)\\d+", "$1")
+                        .replaceAll("table: 0x\\p{XDigit}+", "table");
     }
 
     @ParameterizedTest

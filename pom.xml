@@ -22,6 +22,7 @@
     <module>quorate-storage</module>
     <module>quorate-transport</module>
     <module>quorate-node</module>
+    <module>quorate-lua</module>
     <module>quorate-kv</module>
     <module>quorate-admin</module>
     <module>quorate-sim</module>
@@ -63,7 +64,6 @@
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <chicory.version>1.5.1</chicory.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <redisson.version>3.52.0</redisson.version>
     <roaring.version>1.6.30</roaring.version>
@@ -114,8 +114,6 @@
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
       <dependency><groupId>org.jgrapht</groupId><artifactId>jgrapht-core</artifactId><version>${jgrapht.version}</version></dependency>
       <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
-      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>${chicory.version}</version></dependency>
-      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>

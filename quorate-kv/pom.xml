@@ -18,6 +18,10 @@
       <artifactId>quorate-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-lua</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -28,14 +32,6 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dylibso.chicory</groupId>
-      <artifactId>runtime</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dylibso.chicory</groupId>
-      <artifactId>wasm</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -83,7 +79,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- no descriptor: RocksDB and Chicory have no module names to require -->
+              <!-- no descriptor: RocksDB has no module name to require -->
               <Automatic-Module-Name>dev.quorate.kv</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -1,6 +1,5 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.handler.CommandPlanner.replying;
 import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
 import static dev.quorate.kv.request.CommandFlag.SKIP_MONITOR;
 import static dev.quorate.kv.request.CommandFlag.STALE;
@@ -8,8 +7,6 @@ import static dev.quorate.kv.request.CommandFlag.STALE;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.ScriptCache;
 import dev.quorate.kv.command.Decimal;
-import dev.quorate.kv.command.KvQuery;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.handler.CommandPlanner.Call;
@@ -22,11 +19,14 @@ import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.KeyspaceScope;
 import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.script.CompiledScript;
+import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// `EVAL`, `SCRIPT` and their variants.
@@ -54,29 +54,24 @@ final class ScriptingCommands {
                             .command("evalsha", -3, NOSCRIPT, STALE, SKIP_MONITOR)
                             .countedKeys(2)
                             .doc("2.6.0", "O(N)", "Runs a known script.")
-                            .differs(
-                                    "See [scripts](#scripts). Each node knows the scripts that its"
-                                            + " own clients have sent.")
+                            .differs("See [scripts](#scripts).")
                             .runs(eval(/* isNamed= */ true)),
                     SCRIPTING
                             .read("evalsha_ro", -3, NOSCRIPT, STALE, SKIP_MONITOR)
                             .countedKeys(2)
                             .notIn(AclCategory.READ)
                             .doc("7.0.0", "O(N)", "Runs a known script that only reads.")
-                            .differs(
-                                    "See [scripts](#scripts). Each node knows the scripts that its"
-                                            + " own clients have sent.")
+                            .differs("See [scripts](#scripts).")
                             .runs(eval(/* isNamed= */ true)),
                     SCRIPTING
                             .command("script", -2, NOSCRIPT, STALE, SKIP_MONITOR)
                             .subcommands("debug exists flush help kill load")
                             .doc("2.6.0", "O(N)", "Manages the known scripts.")
-                            .differs(
-                                    "LOAD, EXISTS, FLUSH, KILL. See [scripts](#scripts). Each node"
-                                            + " knows the scripts that its own clients have sent.")
-                            .runs(
-                                    replying(call ->
-                                            call.server().scripting().script(call.request()))));
+                            .differs("LOAD, EXISTS, FLUSH, KILL. See [scripts](#scripts).")
+                            .runs(call -> call.server().scripting().script(call)));
+
+    private static final Reply.Failure UNKNOWN_SCRIPT =
+            new Reply.Failure("NOSCRIPT No matching script. Please use EVAL.");
 
     private final ScriptCache scripts;
     private final Supplier<KeyspaceScope> scope;
@@ -95,8 +90,7 @@ final class ScriptingCommands {
 
     private Plan run(Call client, boolean isNamed) throws RefusedException {
         List<Bytes> request = client.request();
-        Bytes permissions = Bytes.utf8(client.server().rulesOf(client.session()).permissions());
-        boolean spansSlots = client.server().route().spansSlots();
+        ShardRoute route = client.server().route();
         long count = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
         if (count < 0 || count > request.size() - 3) {
             throw RefusedException.because(
@@ -104,26 +98,55 @@ final class ScriptingCommands {
                             ? "ERR Number of keys can't be negative"
                             : "ERR Number of keys can't be greater than number of args");
         }
-        int firstArgument = 3 + (int) count;
-        List<Bytes> keys = request.subList(3, firstArgument);
+        List<Bytes> keys = request.subList(3, 3 + (int) count);
         int slot =
                 keys.isEmpty()
                         ? ownSlot()
-                        : new DataRequests(valueBytesMax, spansSlots).firstSlot(keys);
-        Bytes script = isNamed ? scripts.find(CommandSpec.lower(request.get(1))) : request.get(1);
-        if (script == null) {
-            throw RefusedException.because("NOSCRIPT No matching script. Please use EVAL.");
-        }
+                        : new DataRequests(valueBytesMax, route.spansSlots()).firstSlot(keys);
+        ScriptRequest planned =
+                new ScriptRequest(
+                        route,
+                        slot,
+                        keys,
+                        request.subList(3 + keys.size(), request.size()),
+                        valueBytesMax,
+                        Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
+                        /* database= */ 0,
+                        client.spec().has(CommandFlag.READONLY));
+        ClusterScripts cluster = new ClusterScripts(scripts, route);
         if (!isNamed) {
-            scripts.add(script);
+            CompiledScript script = CompiledScript.of(request.get(1));
+            boolean isNew =
+                    script.failure() != null
+                            || cluster.add(LuaInterpreter.sha1(script.text()), script);
+            return isNew ? planned.once(script) : planned.repeated(script);
         }
-        List<Bytes> arguments = request.subList(firstArgument, request.size());
-        ScriptCall call = new ScriptCall(slot, script, keys, arguments, valueBytesMax, permissions);
-        KvWrite.Step step =
-                client.spec().has(CommandFlag.READONLY)
-                        ? new KvWrite.Step.Ask(new KvQuery.RunScript(call))
-                        : new KvWrite.Step.Change(new KvWrite.RunScript(call));
-        return spansSlots ? Plan.overAnySlots(slot, step) : Plan.of(slot, step);
+        String name = CommandSpec.lower(request.get(1));
+        CompiledScript script = scripts.find(name);
+        if (script != null) {
+            if (route.spansSlots()) {
+                cluster.watchForFlush();
+            }
+            return planned.repeated(script);
+        }
+        if (!route.spansSlots() || client.transaction().isOpen()) {
+            throw RefusedException.because(UNKNOWN_SCRIPT.text());
+        }
+        return new Plan.Exclusive(
+                () ->
+                        cluster.fetch(name)
+                                .thenCompose(fetched -> runFetched(planned, name, fetched)),
+                ScriptCall.ANSWER_BYTES_MAX,
+                false);
+    }
+
+    private CompletableFuture<Reply> runFetched(ScriptRequest request, String name, Reply fetched) {
+        CompiledScript script = scripts.find(name);
+        if (script == null) {
+            return CompletableFuture.completedFuture(
+                    fetched instanceof Reply.AnyError ? fetched : UNKNOWN_SCRIPT);
+        }
+        return request.execute(script);
     }
 
     /// A slot that this node leads, if there is one, so that the client is not redirected.
@@ -131,31 +154,79 @@ final class ScriptingCommands {
         return Math.max(0, scope.get().next(0)) * KeySlot.PER_VSHARD;
     }
 
-    private Reply script(List<Bytes> request) throws RefusedException {
-        String subcommand = CommandSpec.lower(request.get(1));
+    private Plan script(Call client) throws RefusedException {
+        List<Bytes> request = client.request();
         List<Bytes> rest = request.subList(2, request.size());
-        return switch (subcommand) {
-            case "load" -> {
-                if (rest.size() != 1) {
-                    throw RefusedException.arity("script|load");
-                }
-                yield Reply.text(scripts.add(rest.getFirst()));
-            }
+        ClusterScripts cluster = new ClusterScripts(scripts, client.server().route());
+        boolean isShared = cluster.route().spansSlots() && !client.transaction().isOpen();
+        return switch (CommandSpec.lower(request.get(1))) {
+            case "load" -> load(rest, cluster, isShared);
             case "exists" -> {
-                List<Reply> known = new ArrayList<>();
-                for (Bytes name : rest) {
-                    boolean isKnown = scripts.find(CommandSpec.lower(name)) != null;
-                    known.add(new Reply.Int(isKnown ? 1 : 0));
-                }
-                yield new Reply.Sequence(known);
+                List<String> names = rest.stream().map(CommandSpec::lower).toList();
+                yield isShared
+                        ? exclusive(
+                                () -> fetchAll(cluster, names), () -> exist(names), names.size())
+                        : new Plan.Answer(exist(names));
             }
             case "flush" -> {
                 scripts.clear();
-                yield Reply.OK;
+                yield isShared
+                        ? exclusive(cluster::flush, () -> Reply.OK, 1)
+                        : new Plan.Answer(Reply.OK);
             }
             case "kill" ->
                     throw RefusedException.because("NOTBUSY No scripts in execution right now.");
             default -> throw ClientSession.unknownSubcommand("SCRIPT", request.get(1));
         };
+    }
+
+    private static Plan load(List<Bytes> texts, ClusterScripts cluster, boolean isShared)
+            throws RefusedException {
+        if (texts.size() != 1) {
+            throw RefusedException.arity("script|load");
+        }
+        CompiledScript script = CompiledScript.of(texts.getFirst());
+        Reply failure = script.failure();
+        if (failure != null) {
+            return new Plan.Answer(failure);
+        }
+        String name = LuaInterpreter.sha1(script.text());
+        cluster.add(name, script);
+        return isShared
+                ? exclusive(() -> cluster.load(name, script), () -> Reply.text(name), 1)
+                : new Plan.Answer(Reply.text(name));
+    }
+
+    /// Fetches one script after the other, so that few texts are under way.
+    private static CompletableFuture<Reply> fetchAll(ClusterScripts cluster, List<String> names) {
+        CompletableFuture<Reply> all = CompletableFuture.completedFuture(Reply.OK);
+        for (String name : names) {
+            all =
+                    all.thenCompose(last ->
+                            last instanceof Reply.AnyError
+                                    ? CompletableFuture.completedFuture(last)
+                                    : cluster.fetch(name));
+        }
+        return all;
+    }
+
+    private Reply exist(List<String> names) {
+        return new Reply.Sequence(
+                names.stream()
+                        .<Reply>map(name -> new Reply.Int(scripts.find(name) == null ? 0 : 1))
+                        .toList());
+    }
+
+    /// A request to the cluster's list, followed by a reply of some short items unless it has
+    /// failed.
+    private static Plan exclusive(
+            Supplier<CompletableFuture<Reply>> request, Supplier<Reply> reply, int items) {
+        return new Plan.Exclusive(
+                () ->
+                        request.get()
+                                .thenApply(done ->
+                                        done instanceof Reply.AnyError ? done : reply.get()),
+                64L * (items + 1),
+                false);
     }
 }

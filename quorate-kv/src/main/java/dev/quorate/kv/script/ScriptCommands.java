@@ -5,10 +5,13 @@ import dev.quorate.types.Bytes;
 import java.util.List;
 
 /// Executes the commands that a script calls.
-@FunctionalInterface
 public interface ScriptCommands {
     /// Executes a command.
     ///
     /// @param words its name and arguments
     Reply execute(List<Bytes> words);
+
+    /// `redis.acl_check_cmd`: 1 if the user may execute a command, 0 if not, or an error if the
+    /// request is invalid.
+    Reply permits(List<Bytes> words);
 }

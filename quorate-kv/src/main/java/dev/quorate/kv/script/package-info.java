@@ -1,4 +1,4 @@
-/// Runs Lua scripts. `Lua…` among the resources is the interpreter, made by `tools/lua/build.sh`.
+/// Runs scripts with the interface of Redis, on the interpreter in `quorate-lua`.
 ///
 /// Start with [dev.quorate.kv.script.LuaInterpreter]. Uses `command`.
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.HeldKeys;
@@ -11,14 +12,17 @@ import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
+import dev.quorate.kv.script.ScriptCommands;
+import dev.quorate.lua.vm.LuaDialect;
+import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs scripts: checks the commands that they call, and executes them.
-final class Scripts {
-
+final class Scripts implements ScriptCommands {
     private final Semantics semantics;
     private final @Nullable HeldKeys held;
     private final ScriptCall call;
@@ -30,6 +34,10 @@ final class Scripts {
 
     private final boolean mayWrite;
     private final long micros;
+    private final LuaInterpreter interpreter;
+
+    /// Steps that the script had at least with the Lua engine of cluster versions up to 3.
+    private final long formerSteps;
 
     private Scripts(
             Keyspace keys,
@@ -46,6 +54,14 @@ final class Scripts {
         this.user = user;
         this.mayWrite = mayWrite;
         this.micros = micros;
+        long left = keys.work().left();
+        // log time differs between entries, and the steps that are left between their scripts
+        int seed = Long.hashCode((micros * 31 + left) * 0x9E3779B97F4A7C15L);
+        this.interpreter =
+                semantics.namesScripts()
+                        ? new LuaInterpreter(LuaDialect.WIDE, left, seed)
+                        : new LuaInterpreter(LuaDialect.NARROW, left, 0);
+        this.formerSteps = keys.work().certainlyLeft();
     }
 
     /// Runs a script.
@@ -59,6 +75,15 @@ final class Scripts {
             Transactions.Steps steps,
             boolean mayWrite,
             long micros) {
+        boolean needsGroup = call.mode() == ScriptCall.ScriptMode.NAMED || !call.mode().runs();
+        if ((call.isExtended() && !keys.semantics().namesScripts())
+                || (needsGroup && keys.held() != null)
+                || (needsGroup && !mayWrite && call.mode() != ScriptCall.ScriptMode.FIND)) {
+            return new Reply.Failure("ERR malformed command: a script call in mode " + call.mode());
+        }
+        if (!call.mode().runs()) {
+            return StoredScripts.list(keys, call, micros);
+        }
         AccessRules user;
         try {
             user =
@@ -68,34 +93,69 @@ final class Scripts {
         } catch (RefusedException refused) {
             return new Reply.Failure(String.valueOf(refused.getMessage()));
         }
-        Work work = keys.work();
-        Scripts script = new Scripts(keys, call, steps, user, mayWrite, micros);
-        work.add(Work.SCRIPT);
+        CompiledScript script =
+                call.mode() == ScriptCall.ScriptMode.NAMED
+                        ? CompiledScript.named(
+                                call.digest(),
+                                () -> StoredScripts.kept(keys, call.slot()).text(call.digest()))
+                        : CompiledScript.of(call.script(), call.digest());
+        keys.work().add(Work.SCRIPT);
+        return new Scripts(keys, call, steps, user, mayWrite && !script.isReadOnly(), micros)
+                .run(script, keys.work());
+    }
+
+    private Reply run(CompiledScript script, Work work) {
         long most = work.left();
-        LuaInterpreter.Result result =
-                LuaInterpreter.run(
-                        call.script(), call.keys(), call.arguments(), most, script::execute);
-        work.add(most - result.stepsLeft());
-        Reply answer = result.answer();
+        Reply answer = interpreter.run(script, call.keys(), call.arguments(), this);
+        LuaMeter meter = interpreter.meter();
+        long taken = most - meter.stepsLeft();
+        work.add(taken);
+        // a script that is stopped here was stopped by the former engine, too
+        if (!semantics.namesScripts() && interpreter.end() != LuaInterpreter.End.STOPPED) {
+            work.addDoubtful(meter.formerStepsMax() - taken);
+        }
+        if (!semantics.namesScripts() && mayWrite) {
+            ScriptReplay.ended(meter, script.text());
+        }
         if (Reply.sizeBytes(answer) > ScriptCall.ANSWER_BYTES_MAX) {
             throw LimitExceeded.ofReply(ScriptCall.ANSWER_BYTES_MAX);
         }
-        if (result.end() == LuaInterpreter.End.TRAP && keys.semantics().rollsBackAtLimits()) {
-            throw new LimitExceeded("ERR script stopped: it has caused a fault in the interpreter");
-        }
-        if (result.end() == LuaInterpreter.End.LIMIT
+        if (interpreter.end() != LuaInterpreter.End.USUAL
                 && answer instanceof Reply.Failure(String text)) {
             throw new LimitExceeded(text);
         }
         return answer;
     }
 
-    private Reply execute(List<Bytes> words) {
+    /// Every `redis.call` and `redis.pcall` passes through here.
+    @Override
+    public Reply execute(List<Bytes> words) {
         try {
             CommandSpec spec = CommandCatalog.STORE.find(words.getFirst(), semantics.version());
             return spec == null ? stateless(words) : inGroup(spec, words);
         } catch (RefusedException refused) {
             return semantics.reply(refused);
+        }
+    }
+
+    @Override
+    public Reply permits(List<Bytes> words) {
+        CommandSpec spec = CommandCatalog.STORE.find(words.getFirst(), semantics.version());
+        if (spec == null) {
+            return StatelessCommands.find(words.getFirst(), semantics.version()) == null
+                    ? new Reply.Failure("ERR Invalid command passed to redis.acl_check_cmd()")
+                    : new Reply.Int(1);
+        }
+        if (!spec.fits(words.size())) {
+            return wrongNumber().reply();
+        }
+        try {
+            if (user != null) {
+                user.check(spec, words, semantics.version());
+            }
+            return new Reply.Int(1);
+        } catch (RefusedException _) {
+            return new Reply.Int(0);
         }
     }
 
@@ -131,7 +191,11 @@ final class Scripts {
             // a message becomes a part of this entry, whatever the slot of its channel
             DataRequests.checkChannels(words.subList(1, 2));
         }
-        return plain(steps.execute(requests.step(spec, words)));
+        KvWrite.Step step = requests.step(spec, words);
+        if (!semantics.namesScripts() && step instanceof KvWrite.Step.Change) {
+            ScriptReplay.beforeWrite(interpreter.meter(), formerSteps);
+        }
+        return steps.execute(step);
     }
 
     private void use(CommandSpec spec, List<Bytes> words) throws RefusedException {
@@ -166,23 +230,6 @@ final class Scripts {
             // without keys the request is malformed, which is an error in Redis, too
             throw keys.isEmpty() ? RefusedException.because(text) : RefusedException.limit(text);
         }
-    }
-
-    /// The answer in the types of RESP version 2.
-    private static Reply plain(Reply reply) {
-        return switch (reply) {
-            case Reply.Real real -> Reply.text(real.text());
-            case Reply.Members(List<Reply> items) -> plain(items);
-            case Reply.Scored(List<Reply> items) -> plain(items);
-            case Reply.Sequence(List<Reply> items) -> plain(items);
-            case Reply.Dictionary(List<Reply> items) -> plain(items);
-            case Reply.Keyed keyed -> plain(keyed.pairs());
-            default -> reply;
-        };
-    }
-
-    private static Reply plain(List<Reply> items) {
-        return new Reply.Sequence(items.stream().map(Scripts::plain).toList());
     }
 
     static RefusedException wrongNumber() {

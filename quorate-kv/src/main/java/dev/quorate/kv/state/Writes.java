@@ -14,6 +14,7 @@ import dev.quorate.kv.command.KvWrite.GetAndExpire;
 import dev.quorate.kv.command.KvWrite.Increment;
 import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
+import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.ScriptCall;
@@ -52,6 +53,12 @@ final class Writes {
 
     /// Executes the write of an entry at its log time.
     Reply apply(KvWrite write, long stampMicros) {
+        return StoredScripts.prepare(keys, write)
+                ? applyPrepared(write, stampMicros)
+                : NamedScripts.MISSING;
+    }
+
+    private Reply applyPrepared(KvWrite write, long stampMicros) {
         try {
             return undoneAtLimits(write, stampMicros);
         } catch (LimitExceeded limit) {
@@ -83,7 +90,7 @@ final class Writes {
                 keys.work().check();
                 result =
                         replies.isEmpty()
-                                ? apply(write, stampMicros)
+                                ? applyPrepared(write, stampMicros)
                                 : undoneAtLimits(write, stampMicros);
             } catch (LimitExceeded _) {
                 break;
@@ -160,7 +167,7 @@ final class Writes {
             try {
                 keys.work().check();
                 return switch (step) {
-                    case KvWrite.Step.Change(KvWrite write) -> execute(write, stampMicros);
+                    case KvWrite.Step.Change(KvWrite write) -> change(write, stampMicros);
                     case KvWrite.Step.Ask(KvQuery query) ->
                             queries.answer(query, stampMicros, stampMicros);
                 };
@@ -168,6 +175,14 @@ final class Writes {
                 return keys.semantics().reply(refused);
             }
         };
+    }
+
+    private Reply change(KvWrite write, long stampMicros) {
+        Reply reply = execute(write, stampMicros);
+        if (!(write instanceof KvWrite.RunScript)) {
+            ScriptReplay.checkSteps(keys.work());
+        }
+        return reply;
     }
 
     private Reply set(KvWrite.Set set, long now) {

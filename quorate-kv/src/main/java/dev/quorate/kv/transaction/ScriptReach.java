@@ -62,9 +62,13 @@ public final class ScriptReach {
 
     private static @Nullable Bytes scriptOf(Step step) {
         return switch (step) {
-            case Step.Change(KvWrite.RunScript(ScriptCall call)) -> call.script();
-            case Step.Ask(KvQuery.RunScript(ScriptCall call)) -> call.script();
+            case Step.Change(KvWrite.RunScript(ScriptCall call)) -> nameOf(call);
+            case Step.Ask(KvQuery.RunScript(ScriptCall call)) -> nameOf(call);
             default -> null;
         };
+    }
+
+    private static Bytes nameOf(ScriptCall call) {
+        return call.digest().isEmpty() ? call.script() : call.digest();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import java.util.stream.Stream;
@@ -15,11 +16,39 @@ import org.junit.jupiter.api.TestFactory;
 class ScriptingCommandsTest {
     private static final String AT = " script: on @user_script:1.";
 
+    private static final String LONG_SCRIPT =
+            "return redis.call('INCR', KEYS[1]) --" + "x".repeat(200);
+
     private static final String[][] SCRIPTS = {
         {"return 1.9", ":1"},
         {"return {KEYS[1], ARGV[1], #KEYS, #ARGV}", "[{t}a, 5, :1, :1]"},
         {"return {1, {2, 'x'}, nil, 3}", "[:1, [:2, x]]"},
         {"return true", ":1"},
+        {"return {{double = 1.5}, {map = {a = 1}}, {set = {b = true}}}", "[1.5, [a, :1], [b]]"},
+        {"#!lua flags=allow-oom,allow-stale\nreturn redis.call('INCR', KEYS[1])", ":1"},
+        {
+            "#!lua flags=no-writes\nreturn redis.pcall('INCR', KEYS[1])",
+            "-ERR Write commands are not allowed from read-only scripts."
+        },
+        {"#!lua flags=fast\nreturn 1", "-ERR Unexpected flag in script shebang: fast"},
+        {"#!perl\nreturn 1", "-ERR Unexpected engine in script shebang: #!perl"},
+        {
+            "redis.setresp(3) redis.call('HSET', KEYS[1], 'a', 'b') return redis.call('HGETALL',"
+                    + " KEYS[1]).map.a",
+            "b"
+        },
+        {
+            "redis.setresp(3) redis.call('ZADD', KEYS[1], 2, 'm') return redis.call('ZSCORE',"
+                    + " KEYS[1], 'm').double",
+            ":2"
+        },
+        {"redis.setresp(3) return redis.call('GET', KEYS[1]) == nil", ":1"},
+        {"return redis.acl_check_cmd('SET', KEYS[1], 1)", ":1"},
+        {
+            "return redis.acl_check_cmd('NOPE')",
+            "-ERR Invalid command passed to redis.acl_check_cmd()" + AT
+        },
+        {"return {{{{{{{{{{1}}}}}}}}}}", "[[[[[[[[[[:1]]]]]]]]]]"},
         {"return false", "(nil)"},
         {"return redis.call('SET', KEYS[1], ARGV[1])", "+OK"},
         {"redis.call('SET', KEYS[1], 'a\\0b') return #redis.call('GET', KEYS[1])", ":3"},
@@ -71,7 +100,7 @@ class ScriptingCommandsTest {
         {"return cmsgpack.unpack(cmsgpack.pack({1, 'x'}))", "[:1, x]"},
         {"return struct.unpack('>I2', struct.pack('>I2', 513))", ":513"},
         {"return bit.band(7, 5)", ":5"},
-        {"return {math.random(1000), math.random(1000)}", "[:171, :750]"},
+        {"math.randomseed(0) return {math.random(1000), math.random(1000)}", "[:171, :750]"},
         {"return #redis.call('TIME')", ":2"},
         {"return tostring(0/0)", "-nan"},
         {"x = 1", "-ERR user_script:1: Attempt to modify a readonly table" + AT},
@@ -133,8 +162,8 @@ class ScriptingCommandsTest {
                 Client client = new Client(server.address())) {
             assertThat(client.callWith("EVAL", script, "1", "{t}a", "5")).isEqualTo(reply);
             // nothing of a script remains for the next one
-            assertThat(client.callWith("EVAL", "return {math.random(1000)}", "0"))
-                    .isEqualTo("[:171]");
+            assertThat(client.callWith("EVAL", "return {cjson.encode(1 / 3)}", "0"))
+                    .isEqualTo("[0.33333333333333]");
         }
     }
 
@@ -161,6 +190,60 @@ class ScriptingCommandsTest {
             assertThat(client.callWith("EVAL", script, "9", "a", "2"))
                     .isEqualTo("-ERR Number of keys can't be greater than number of args");
         }
+    }
+
+    @Test
+    void aScriptThatOneNodeHasLoadedRunsOnAnother() throws Exception {
+        try (FakeCluster cluster = new FakeCluster();
+                KvServer first = KvServer.start(cluster, plain());
+                KvServer second = KvServer.start(cluster, plain());
+                Client loader = new Client(first.address());
+                Client caller = new Client(second.address())) {
+            String name = loader.callWith("SCRIPT", "LOAD", LONG_SCRIPT);
+            String other = loader.callWith("SCRIPT", "LOAD", "return redis.call('INCR', ARGV[1])");
+            String third = loader.callWith("SCRIPT", "LOAD", "return 3");
+
+            assertThat(caller.callWith("EVALSHA", name, "1", "a")).isEqualTo(":1");
+            assertThat(caller.callWith("EVALSHA", other, "1", "b", "a")).isEqualTo(":2");
+            assertThat(caller.callWith("SCRIPT", "EXISTS", third, "x")).isEqualTo("[:1, :0]");
+
+            assertThat(loader.call("SCRIPT FLUSH")).isEqualTo("+OK");
+
+            assertThat(caller.callWith("SCRIPT", "EXISTS", name)).isEqualTo("[:0]");
+            assertThat(caller.callWith("EVALSHA", name, "1", "a")).startsWith("-NOSCRIPT");
+        }
+    }
+
+    @Test
+    void onlyTheFirstCallInAVShardNeedsASecondEntry() throws Exception {
+        try (FakeCluster cluster = new FakeCluster();
+                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                Client client = new Client(server.address())) {
+            String name = client.callWith("SCRIPT", "LOAD", LONG_SCRIPT);
+            int before = cluster.submitted();
+
+            for (int i = 1; i <= 3; i++) {
+                assertThat(client.callWith("EVALSHA", name, "1", "a")).isEqualTo(":" + i);
+            }
+
+            assertThat(cluster.submitted() - before).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void loadingReportsCompileErrorsAndCallsHaveTheirOwnSeeds() throws Exception {
+        try (FakeCluster cluster = new FakeCluster();
+                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                Client client = new Client(server.address())) {
+            assertThat(client.callWith("SCRIPT", "LOAD", "return ("))
+                    .startsWith("-ERR Error compiling script");
+            assertThat(client.callWith("EVAL", "return math.random(1e9)", "1", "a"))
+                    .isNotEqualTo(client.callWith("EVAL", "return math.random(1e9)", "1", "a"));
+        }
+    }
+
+    private static KvServerOptions plain() {
+        return KvServerOptions.of(new KvServerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0));
     }
 
     @Test

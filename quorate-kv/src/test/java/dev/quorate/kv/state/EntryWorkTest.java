@@ -154,7 +154,6 @@ class EntryWorkTest {
                 "'set', '{k}' .. i, v        | can write at most",
                 "'hset', '{k}h', i, v        | can write at most",
                 "'copy', '{k}v', '{k}' .. i  | can write at most",
-                "'set', '{k}v', v            | too much work",
                 "'setbit', '{k}v', i, 1      | too much work",
             })
     void scriptsWriteLimitedAmounts(String command, String error) {

@@ -49,9 +49,9 @@ class LimitRollbackTest {
                 script("return " + MEGABYTE + " .. ('x'):rep(50000)", "reply exceeds 1048576"),
                 script("while true do end", "too many steps"),
                 script(
-                        "local t = {" + MEGABYTE + "} for i = 2, 40 do t[i] = t[1] end return t",
+                        "local t = {" + MEGABYTE + "} for i = 2, 80 do t[i] = t[1] end return t",
                         "memory"),
-                script("return {{{{{{{{{1}}}}}}}}}", "nested too deeply"),
+                script("local t = {} for i = 1, 200 do t = {t} end return t", "nested too deeply"),
                 script("return ('a'):rep(300):find(('a?'):rep(300))", "too complex"),
                 script("local function f() ('x'):gsub('x', f) end f()", "stack overflow"),
                 script("redis.call('rpush', 'elsewhere', 1)", "outside of the slot"),

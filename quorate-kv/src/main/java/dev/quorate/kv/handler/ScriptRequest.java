@@ -1,0 +1,89 @@
+package dev.quorate.kv.handler;
+
+import dev.quorate.kv.command.KvQuery;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ScriptCall;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.kv.script.CompiledScript;
+import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A client's call of a script, without the script: the node may have to fetch that first.
+///
+/// @param isReadOnly whether the command is `EVAL_RO` or `EVALSHA_RO`
+record ScriptRequest(
+        ShardRoute route,
+        int slot,
+        List<Bytes> keys,
+        List<Bytes> arguments,
+        int valueBytesMax,
+        Bytes permissions,
+        int database,
+        boolean isReadOnly) {
+    /// A text of at most this many bytes is logged as it is: a digest would save next to nothing.
+    private static final int SHORT_TEXT_BYTES = 64;
+
+    /// Plans the call of a script that may never be called again, so no vShard keeps it.
+    Plan.OnShard once(CompiledScript script) throws RefusedException {
+        return plan(script, ScriptCall.ScriptMode.TEXT);
+    }
+
+    /// Plans the call of a script that the node had already.
+    Plan.OnShard repeated(CompiledScript script) throws RefusedException {
+        int length = script.text().length();
+        boolean isKept =
+                !isReadOnly && length > SHORT_TEXT_BYTES && length <= ScriptCall.KEPT_BYTES_MAX;
+        return plan(script, isKept ? ScriptCall.ScriptMode.KEEP : ScriptCall.ScriptMode.TEXT);
+    }
+
+    /// Runs a script on the plain port, as a transaction if it uses other slots. The future never
+    /// fails.
+    CompletableFuture<Reply> execute(CompiledScript script) {
+        Plan.OnShard plan;
+        try {
+            plan = repeated(script);
+        } catch (RefusedException refused) {
+            return CompletableFuture.completedFuture(refused.reply());
+        }
+        return route.execute(plan)
+                .thenCompose(reply ->
+                        reply instanceof Reply.OtherSlots
+                                        || (plan instanceof Plan.Read
+                                                && reply instanceof Reply.Failure)
+                                ? route.execute(new Plan.Across(SlotRequest.of(slot, plan.step())))
+                                : CompletableFuture.completedFuture(reply));
+    }
+
+    private Plan.OnShard plan(CompiledScript script, ScriptCall.ScriptMode mode)
+            throws RefusedException {
+        if (isReadOnly && script.hasHeader() && !script.isReadOnly() && script.failure() == null) {
+            throw RefusedException.because(
+                    "ERR Can not execute a script with write flag using *_ro command.");
+        }
+        ScriptCall call =
+                route.version() < ClusterVersion.V4
+                        ? new ScriptCall(
+                                slot, script.text(), keys, arguments, valueBytesMax, permissions)
+                        : new ScriptCall(
+                                slot,
+                                script.text(),
+                                keys,
+                                arguments,
+                                valueBytesMax,
+                                permissions,
+                                database,
+                                mode,
+                                script.digest());
+        KvWrite.Step step =
+                isReadOnly
+                        ? new KvWrite.Step.Ask(new KvQuery.RunScript(call))
+                        : new KvWrite.Step.Change(new KvWrite.RunScript(call));
+        return route.spansSlots() ? Plan.overAnySlots(slot, step) : Plan.of(slot, step);
+    }
+}

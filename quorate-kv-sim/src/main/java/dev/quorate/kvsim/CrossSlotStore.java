@@ -37,6 +37,7 @@ final class CrossSlotStore extends SimProgram {
     private final StoreMachine.Sizes sizes;
     private final CommandOrder order;
     private final int pipelineMax;
+    private final int database;
     private final boolean isCalm;
     private final List<Caller> callers = new ArrayList<>();
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
@@ -48,6 +49,7 @@ final class CrossSlotStore extends SimProgram {
         order = random.chance(0.75) ? CommandOrder.CONNECTION : CommandOrder.VSHARD;
         // commands without an order multiply the orders to search
         pipelineMax = order == CommandOrder.CONNECTION ? 6 : 3;
+        database = random.chance(0.3) ? 1 : 0;
         messages = new MessageClients(this, this::connect, isCalm);
         mix = new CrossSlotMix(random);
         sizes =
@@ -107,6 +109,7 @@ final class CrossSlotStore extends SimProgram {
             if (any != null && any.node.version() >= ClusterVersion.V4) {
                 process = any;
                 channel = connect(any);
+                channel.select(database);
             }
             if (channel != null && !calls.isEmpty()) {
                 calls.forEach(this::begin);

@@ -8,6 +8,7 @@ import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.Cluster;
 import dev.quorate.types.Limits;
+import dev.quorate.types.VShardId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -57,6 +58,18 @@ final class RespChannel {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, new ClientRegistry(node, options), port);
         return new ClientInitializer(() -> dispatcher);
+    }
+
+    /// Selects a database; the reply is dropped.
+    void select(int database) {
+        send(
+                List.of(
+                        new RedisCall(
+                                RedisCall.Kind.READ,
+                                new VShardId(0),
+                                List.of(List.of("select", Integer.toString(database))))));
+        due.removeLast();
+        due.add(false);
     }
 
     /// Sends calls in one packet.

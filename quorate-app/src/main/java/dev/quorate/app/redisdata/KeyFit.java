@@ -1,6 +1,6 @@
 package dev.quorate.app.redisdata;
 
-import dev.quorate.kv.request.Database;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.ValueCommands;

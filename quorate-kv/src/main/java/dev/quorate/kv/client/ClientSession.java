@@ -1,11 +1,11 @@
 package dev.quorate.kv.client;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.route.ListenerRole;

@@ -1,6 +1,7 @@
 package dev.quorate.kv.client;
 
 import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
@@ -9,7 +10,6 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;

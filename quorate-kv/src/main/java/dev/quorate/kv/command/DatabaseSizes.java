@@ -1,6 +1,5 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.kv.request.Database;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.kv.request.Database;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;

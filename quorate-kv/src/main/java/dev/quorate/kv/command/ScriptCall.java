@@ -37,7 +37,6 @@ public record ScriptCall(
     /// Written in place of the slot before the fields of cluster version 4. No slot is negative.
     private static final int EXTENDED = Integer.MIN_VALUE;
 
-    private static final int DATABASES = 16;
     private static final List<ScriptMode> MODES = List.of(ScriptMode.values());
 
     /// What the group does with the call, in the order of the encoded numbers: append only.
@@ -143,7 +142,7 @@ public record ScriptCall(
         if (first != EXTENDED) {
             return new ScriptCall(first, in.bytes(), in.list(), in.list(), in.i32(), in.bytes());
         }
-        int database = in.below(DATABASES);
+        int database = in.below(Database.COUNT);
         ScriptMode mode = in.choice(MODES);
         Bytes digest = in.bytes();
         ScriptCall call =

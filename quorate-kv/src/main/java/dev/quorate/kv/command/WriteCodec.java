@@ -13,7 +13,6 @@ import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
-import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -61,6 +60,7 @@ public final class WriteCodec {
     private static final int BATCH = 20;
     private static final int KEEP_VERSIONS = 21;
     private static final int ROWS = 22;
+    private static final int CLEAR_DATABASE = 23;
 
     /// Result of [#versionOf] for writes that this build does not support.
     public static final int UNKNOWN = Integer.MAX_VALUE;
@@ -151,7 +151,10 @@ public final class WriteCodec {
                     call.write(
                             out.u8(call.hasSelectors() ? RUN_SCRIPT_WITH_SELECTORS : RUN_SCRIPT));
             case KvWrite.Clear(VShardSet vshards, Bytes from, int max, Database database) -> {
-                out.u8(CLEAR).bytes(vshards.bits()).bytes(from).i32(max);
+                out.u8(database == null ? CLEAR : CLEAR_DATABASE)
+                        .bytes(vshards.bits())
+                        .bytes(from)
+                        .i32(max);
                 if (database != null) {
                     out.u8(database.number());
                 }
@@ -192,7 +195,7 @@ public final class WriteCodec {
     }
 
     private static int versionOfOpcode(int opcode, Bytes encoded) {
-        if (opcode >= BATCH && opcode <= ROWS && encoded.at(0) == VERSIONED) {
+        if (opcode >= BATCH && opcode <= CLEAR_DATABASE && encoded.at(0) == VERSIONED) {
             return ClusterVersion.V4;
         }
         if (opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
@@ -317,12 +320,13 @@ public final class WriteCodec {
                             in.bytes(), pairs(in), in.below(2) == 1, in.choice(ANSWERS));
             case HASH_DELETE -> new KvWrite.HashDelete(in.bytes(), in.list());
             case HASH_INCREMENT -> new KvWrite.HashIncrement(in.bytes(), in.bytes(), in.i64());
-            case CLEAR ->
+            case CLEAR -> new KvWrite.Clear(QueryCodec.vshards(in), in.bytes(), in.i32());
+            case CLEAR_DATABASE ->
                     new KvWrite.Clear(
                             QueryCodec.vshards(in),
                             in.bytes(),
                             in.i32(),
-                            in.hasMore() ? new Database(in.below(Database.COUNT)) : null);
+                            new Database(in.below(Database.COUNT)));
             default -> throw new MalformedBytes("write with opcode " + opcode);
         };
     }

@@ -7,6 +7,7 @@ import dev.quorate.kv.client.CommandTracer;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
@@ -14,7 +15,7 @@ import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.Database;
+import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.KeyspaceScope;
@@ -241,9 +242,10 @@ public final class CommandDispatcher {
             session.began(spec.name());
             clients.users().check(session, spec, request);
             Database database = session.database();
-            Call call = new Call(this, session, spec, database.qualify(spec, request));
+            Call call =
+                    new Call(this, session, spec, DatabaseNames.qualify(database, spec, request));
             if (!database.isFirst()) {
-                session.mapReply(reply -> database.unqualify(spec, reply));
+                session.mapReply(reply -> DatabaseNames.unqualify(database, spec, reply));
             }
             if (session.transaction().isOpen()) {
                 return inTransaction(command.handler(), call, request);

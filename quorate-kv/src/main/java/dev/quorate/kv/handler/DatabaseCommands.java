@@ -6,13 +6,14 @@ import static dev.quorate.kv.request.CommandFlag.LOADING;
 import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
 import static dev.quorate.kv.request.CommandFlag.STALE;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.Database;
+import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.InTransaction;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.ListenerRole;
@@ -54,7 +55,7 @@ final class DatabaseCommands {
         if (call.server().role() != ListenerRole.PLAIN && !word.equals(Bytes.utf8("0"))) {
             throw RefusedException.because("ERR " + command + " is not allowed in cluster mode");
         }
-        Database database = Database.parse(word);
+        Database database = DatabaseNames.parse(word);
         if (!database.isFirst() && !call.server().route().spansSlots()) {
             throw RefusedException.because(
                     "ERR DB index is out of range: databases 1 to 15 need cluster version 4;"
@@ -86,7 +87,8 @@ final class DatabaseCommands {
             if (CommandSpec.lower(request.get(i)).equals("db")) {
                 request.set(
                         2,
-                        Database.parse(request.get(i + 1)).stored(Database.named(request.get(2))));
+                        DatabaseNames.parse(request.get(i + 1))
+                                .stored(Database.named(request.get(2))));
                 request.subList(i, i + 2).clear();
             } else {
                 i++;

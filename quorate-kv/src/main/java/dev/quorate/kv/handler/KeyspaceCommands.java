@@ -1,5 +1,6 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KeyPage;
@@ -7,7 +8,6 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.ScanOptions;
 import dev.quorate.kv.route.KeyspaceScope;

@@ -111,7 +111,7 @@ final class ScriptingCommands {
                         request.subList(3 + keys.size(), request.size()),
                         valueBytesMax,
                         Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
-                        /* database= */ 0,
+                        client.session().database().number(),
                         client.spec().has(CommandFlag.READONLY));
         ClusterScripts cluster = new ClusterScripts(scripts, route);
         if (!isNamed) {

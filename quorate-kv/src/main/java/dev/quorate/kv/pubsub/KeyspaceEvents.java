@@ -1,6 +1,6 @@
 package dev.quorate.kv.pubsub;
 
-import dev.quorate.kv.request.Database;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.service.Change;

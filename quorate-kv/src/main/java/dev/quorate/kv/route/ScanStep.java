@@ -1,9 +1,9 @@
 package dev.quorate.kv.route;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.Database;
 import dev.quorate.kv.request.ScanOptions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;

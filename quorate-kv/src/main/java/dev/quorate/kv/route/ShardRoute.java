@@ -165,7 +165,8 @@ public final class ShardRoute {
     ///
     /// @param times receives where the time went, if that was more than a millisecond
     /// @param published runs before the reply if the entry has published, from cluster version 4 on
-    public CompletableFuture<Reply> write(int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
+    public CompletableFuture<Reply> write(
+            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
         if (!NamedScripts.hasTexts(write)) {
             return submit(slot, write, times, published);
         }
@@ -176,7 +177,8 @@ public final class ShardRoute {
                                 : CompletableFuture.completedFuture(reply));
     }
 
-    private CompletableFuture<Reply> submit(int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
+    private CompletableFuture<Reply> submit(
+            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
         Bytes command = WriteCodec.encode(write, cluster.version());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(

@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
@@ -11,6 +12,7 @@ import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
@@ -106,7 +108,14 @@ final class Scripts implements ScriptCommands {
 
     private Reply run(CompiledScript script, Work work) {
         long most = work.left();
-        Reply answer = interpreter.run(script, call.keys(), call.arguments(), this);
+        Reply answer =
+                interpreter.run(
+                        script,
+                        call.database() == 0
+                                ? call.keys()
+                                : call.keys().stream().map(Database::named).toList(),
+                        call.arguments(),
+                        this);
         LuaMeter meter = interpreter.meter();
         long taken = most - meter.stepsLeft();
         work.add(taken);
@@ -185,17 +194,20 @@ final class Scripts implements ScriptCommands {
         if (user != null) {
             user.check(spec, words, semantics.version());
         }
+        Database database = new Database(call.database());
+        List<Bytes> stored =
+                semantics.namesScripts() ? DatabaseNames.qualify(database, spec, words) : words;
         if (spec.hasKeys()) {
-            use(spec, words);
+            use(spec, stored);
         } else {
             // a message becomes a part of this entry, whatever the slot of its channel
             DataRequests.checkChannels(words.subList(1, 2));
         }
-        KvWrite.Step step = requests.step(spec, words);
+        KvWrite.Step step = requests.step(spec, stored);
         if (!semantics.namesScripts() && step instanceof KvWrite.Step.Change) {
             ScriptReplay.beforeWrite(interpreter.meter(), formerSteps);
         }
-        return steps.execute(step);
+        return DatabaseNames.unqualify(database, spec, steps.execute(step));
     }
 
     private void use(CommandSpec spec, List<Bytes> words) throws RefusedException {

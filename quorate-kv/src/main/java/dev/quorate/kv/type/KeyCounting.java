@@ -1,11 +1,11 @@
 package dev.quorate.kv.type;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.request.Database;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import java.util.BitSet;

@@ -1,5 +1,6 @@
 package dev.quorate.kv.type;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
@@ -7,7 +8,6 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.request.Database;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;

@@ -1,7 +1,6 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.fuzz.FuzzTarget;
-import dev.quorate.kv.request.Database;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
 import dev.quorate.types.Bytes;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.request.Database;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
@@ -25,6 +25,11 @@ class DatabasesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "SELECT 1 -> +OK ; EVAL"
+                    + " redis.call('set',ARGV[1],KEYS[1])return(redis.call('rpush',KEYS[1],'a')) 1"
+                    + " q other -> :1 ; GET other -> q ; EVAL"
+                    + " return(redis.call('lmpop',1,KEYS[1],'left')) 1 q -> [q, [a]] ; SELECT 0 ->"
+                    + " +OK ; DBSIZE -> :0",
                 "SET k zero -> +OK ; SELECT 1 -> +OK ; EXISTS k -> :0 ; MSET k one l two -> +OK ;"
                     + " MGET k l -> [one, two] ; DBSIZE -> :2 ; KEYS k* -> [k] ; SCAN 0 MATCH l"
                     + " COUNT 100 -> [0, [l]] ; RESET -> +RESET ; GET k -> zero ; KEYS * -> [k] ;"

@@ -3,8 +3,8 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.rdb.RedisPayloads;
+import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.types.Bytes;

@@ -192,6 +192,9 @@ class RedisComparisonTest {
                 Client own = new Client(server.address());
                 Client other = new Client((isPlain ? standalone : redis).address())) {
             other.call("FLUSHALL");
+            if (isPlain && type.matches("all|across slots|streams")) {
+                assertThat(own.call("SELECT 3")).isEqualTo(other.call("SELECT 3"));
+            }
             List<Request> sent = new ArrayList<>();
             while (sent.size() < COMMANDS && differences.isEmpty()) {
                 if (isPlain && !isQueued) {

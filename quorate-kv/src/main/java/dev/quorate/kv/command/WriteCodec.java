@@ -18,7 +18,6 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
-import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -150,17 +149,18 @@ public final class WriteCodec {
             case KvWrite.RunScript(ScriptCall call) ->
                     call.write(
                             out.u8(call.hasSelectors() ? RUN_SCRIPT_WITH_SELECTORS : RUN_SCRIPT));
-            case KvWrite.Clear(VShardSet vshards, Bytes from, int max, Database database) -> {
-                out.u8(database == null ? CLEAR : CLEAR_DATABASE)
-                        .bytes(vshards.bits())
-                        .bytes(from)
-                        .i32(max);
-                if (database != null) {
-                    out.u8(database.number());
-                }
-            }
+            case KvWrite.Clear clear -> write(clear, out);
         }
         return out.finish();
+    }
+
+    private static void write(KvWrite.Clear clear, BytesWriter out) {
+        Database database = clear.database();
+        out.u8(database == null ? CLEAR : CLEAR_DATABASE);
+        out.bytes(clear.vshards().bits()).bytes(clear.from()).i32(clear.max());
+        if (database != null) {
+            out.u8(database.number());
+        }
     }
 
     private static void transaction(List<Watched> watched, List<Step> steps, BytesWriter out) {

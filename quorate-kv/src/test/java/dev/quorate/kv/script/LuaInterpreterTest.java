@@ -56,6 +56,11 @@ class LuaInterpreterTest {
                 "local function f() return (('x'):gsub('x', f)) end return f()",
                 "return loadstring('return ' .. ('('):rep(1000) .. '1' .. (')'):rep(1000))",
                 "return loadstring('return ' .. ('('):rep(150) .. '1' .. (')'):rep(150))()",
+                "return loadstring(('return function() '):rep(95) .. (' end'):rep(95)) and 1",
+                "return loadstring('local a = 1 return a' .. (' + a'):rep(240))()",
+                "local function f(n) if n > 0 then return pcall(f, n - 1) end return"
+                        + " #cjson.encode(cjson.decode(('['):rep(999) .. (']'):rep(999))) end"
+                        + " return {f(95)}",
                 "return ('a'):rep(180):find(('a?'):rep(180))",
                 "local t = {} for i = 1, 900 do t = {t} end return cjson.encode(t)",
                 "return cjson.decode(('['):rep(900) .. (']'):rep(900)) and 1",

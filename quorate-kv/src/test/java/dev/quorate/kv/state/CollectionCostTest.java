@@ -141,7 +141,8 @@ class CollectionCostTest {
             }
         }
         if (System.getProperty("cost.size") != null) {
-            table.forEach((line, steps) -> System.out.println(line + ":" + steps));
+            table.forEach((line, steps) ->
+                    System.getLogger("costs").log(System.Logger.Level.INFO, line + ":" + steps));
         }
     }
 

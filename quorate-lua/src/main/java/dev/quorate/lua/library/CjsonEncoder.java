@@ -29,13 +29,21 @@ final class CjsonEncoder {
         return encoder.out.finish();
     }
 
+    /// The two methods that recurse are small, and so are their frames.
     private void value(Object value, int depth) {
+        if (value instanceof LuaTable table) {
+            table(table, depth);
+        } else {
+            scalar(value);
+        }
+    }
+
+    private void scalar(Object value) {
         in.meter().step(2);
         switch (value) {
             case String text -> string(text);
             case Double number -> number(number);
             case Boolean truth -> out.add(truth.toString());
-            case LuaTable table -> table(table, depth);
             default -> {
                 if (value != NIL && !value.equals(LuaUserdata.NULL)) {
                     throw refused(value, "type not supported");
@@ -83,6 +91,15 @@ final class CjsonEncoder {
     }
 
     private void table(LuaTable table, int depth) {
+        int length = open(table, depth);
+        for (int at = next(table, length, -1); at >= 0; at = next(table, length, at)) {
+            value(length > 0 ? table.item(at + 1) : table.valueAt(at), depth + 1);
+        }
+    }
+
+    /// Writes the opening bracket, and returns the [#arrayLength].
+    private int open(LuaTable table, int depth) {
+        in.meter().step(2);
         if (depth
                 > Math.min(
                         CjsonLibrary.DEPTH_MAX,
@@ -90,23 +107,24 @@ final class CjsonEncoder {
             throw in.error("Cannot serialise, excessive nesting (" + depth + ")");
         }
         int length = arrayLength(table);
-        if (length > 0) {
-            for (int i = 0; i < length; i++) {
-                out.add(i == 0 ? '[' : ',');
-                value(table.item(i + 1), depth + 1);
-            }
-            out.add(']');
-            return;
+        out.add(length > 0 ? '[' : '{');
+        return length;
+    }
+
+    /// Writes what precedes the next value and returns its position, or closes and returns -1.
+    private int next(LuaTable table, int length, int before) {
+        int at = length > 0 ? before + 1 : table.after(before, in.meter());
+        if (at < 0 || (length > 0 && at == length)) {
+            out.add(length > 0 ? ']' : '}');
+            return -1;
         }
-        out.add('{');
-        String separator = "";
-        for (int at = table.after(-1, in.meter()); at >= 0; at = table.after(at, in.meter())) {
-            out.add(separator);
+        if (before >= 0) {
+            out.add(',');
+        }
+        if (length == 0) {
             key(table.keyAt(at));
-            value(table.valueAt(at), depth + 1);
-            separator = ",";
         }
-        out.add('}');
+        return at;
     }
 
     private void key(Object key) {

@@ -11,7 +11,8 @@ import java.util.List;
 /// Compiles the expressions of one function.
 final class LuaExpressionCompiler {
     /// Chains such as `a + b + …` are deep trees, although the parser does not recurse for them.
-    private static final int DEPTH_MAX = 1_000;
+    /// Event loops compile, too, and have stacks of 1 MiB.
+    private static final int DEPTH_MAX = 250;
 
     private static final int ITEMS_PER_STORE = 50;
 

@@ -74,6 +74,12 @@ public final class Queries {
         Arrays.stream(functions).forEach(host::register);
     }
 
+    /// Like [#register], in place of earlier functions with the same names and versions: for a
+    /// component that may be started again while the node runs.
+    public void replace(QueryFunction<?, ?>... functions) {
+        Arrays.stream(functions).forEach(host::replace);
+    }
+
     // ---- options ----
 
     private Queries with(Consumer<QueryOptions> change) {

@@ -82,7 +82,7 @@ public final class SubscriberNodes {
                         own::subscriptions);
         Queries queries = cluster.queries();
         if (queries != null) {
-            queries.register(progress, subscriptions);
+            queries.replace(progress, subscriptions);
         }
     }
 

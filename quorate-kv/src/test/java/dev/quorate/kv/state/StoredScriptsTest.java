@@ -110,6 +110,18 @@ class StoredScriptsTest {
     }
 
     @Test
+    void theOperatorLetsAnOldEntryPass() {
+        test.inVersion(ClusterVersion.V3);
+        System.setProperty(ScriptReplay.INEXACT, "true");
+        try {
+            assertThat(test.write(former("local rounded = math.exp(1)" + INCREMENT)))
+                    .isEqualTo(new Reply.Int(1));
+        } finally {
+            System.clearProperty(ScriptReplay.INEXACT);
+        }
+    }
+
+    @Test
     void anOldTransactionStopsAtAWriteAfterALongScript() {
         KvWrite transaction =
                 new KvWrite.Transaction(

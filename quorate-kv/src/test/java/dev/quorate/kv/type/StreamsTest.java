@@ -27,16 +27,21 @@ class StreamsTest {
         return test.write(new KvWrite.Call(new DataCall(SLOT, words, VALUE_BYTES_MAX)));
     }
 
+    /// In version 3, a script with so many steps would stop the replica.
     private Reply script(String text) {
-        return test.write(
-                new KvWrite.RunScript(
-                        new ScriptCall(
-                                SLOT,
-                                Bytes.utf8(text),
-                                List.of(Bytes.utf8("k")),
-                                List.of(),
-                                VALUE_BYTES_MAX,
-                                Bytes.EMPTY)));
+        Reply reply =
+                test.inVersion(ClusterVersion.LATEST)
+                        .write(
+                                new KvWrite.RunScript(
+                                        new ScriptCall(
+                                                SLOT,
+                                                Bytes.utf8(text),
+                                                List.of(Bytes.utf8("k")),
+                                                List.of(),
+                                                VALUE_BYTES_MAX,
+                                                Bytes.EMPTY)));
+        test.inVersion(ClusterVersion.V3);
+        return reply;
     }
 
     private static String text(Reply reply) {

@@ -96,6 +96,11 @@ public final class QueryHost {
         }
     }
 
+    /// Like [#register], in place of any function with its name and version.
+    public void replace(QueryFunction<?, ?> function) {
+        functions.put(key(function.name(), function.version()), function);
+    }
+
     QueryFunction<?, ?> find(QueryRequest.Named named) {
         QueryFunction<?, ?> function = functions.get(key(named.name(), named.version()));
         if (function == null) {

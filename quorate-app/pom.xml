@@ -119,6 +119,19 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- libraries that only earlier releases use, for tools/released.sh -->
+            <id>released-libraries</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>1.5.1</version></artifactItem>
+                <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>1.5.1</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <!-- where they are missing, each process unpacks its own, and leaves it behind if killed -->
             <id>native</id>
             <phase>package</phase>

@@ -4,11 +4,11 @@
 #   program.jar    the library, the test kit and the `quorate` command, without third-party libraries
 #   examples.jar   the examples, compiled against program.jar
 #   examples.zip   their sources
-# Tests call this after `mvn package`, whose third-party libraries it compiles against.
+# Tests call this in `mvn verify`, whose third-party libraries it compiles against.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 commit=${1:?usage: tools/released.sh COMMIT}
-libraries=quorate-app/target/lib
+libraries=(quorate-app/target/{lib,released-lib})
 
 fail() { echo "Release $commit cannot be built: $1" >&2; exit 69; }
 resolve() { git rev-parse --quiet --verify "$commit^{commit}" 2>/dev/null; }
@@ -22,7 +22,7 @@ hash=$(resolve) || fail "git finds no such commit here. Install git, and use a c
 # with the checksum of this script, so that a change of it rebuilds
 release=$PWD/target/released/${hash:0:12}-$(cksum <tools/released.sh | cut -d' ' -f1)
 [ ! -d "$release" ] || { echo "$release"; exit; }
-[ -d "$libraries" ] || fail "$libraries is missing. Run 'mvn package -DskipTests' first."
+[ -d "${libraries[1]}" ] || fail "${libraries[1]} is missing. Run 'mvn verify -DskipTests' first."
 
 . tools/jdk.sh
 jdk=$(find_jdk)
@@ -33,7 +33,7 @@ trap 'rm -rf "$work" "$partial"' EXIT
 mkdir -p "$partial"
 git archive "$hash" | tar x -C "$work"
 # without the current build's own jars, which have the same classes
-classpath=$(find "$libraries" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')$work/program.classes
+classpath=$(find "${libraries[@]}" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')$work/program.classes
 
 pack() { # NAME MODULE...: compiles those of the modules that the release has into NAME.jar
     local name=$1 classes=$work/$1.classes module main

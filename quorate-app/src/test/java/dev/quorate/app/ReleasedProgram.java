@@ -47,8 +47,12 @@ final class ReleasedProgram {
 
     /// The release's classes and the third-party libraries.
     List<Path> classPath() throws IOException {
-        return Stream.concat(Stream.of(jar()), currentJars().stream().filter(jar -> !isOwn(jar)))
-                .toList();
+        List<Path> jars = new ArrayList<>(List.of(jar()));
+        currentJars().stream().filter(jar -> !isOwn(jar)).forEach(jars::add);
+        try (Stream<Path> former = Files.list(Path.of("target", "released-lib").toAbsolutePath())) {
+            former.sorted().forEach(jars::add);
+        }
+        return jars;
     }
 
     /// Runs a command of `quorate`, which must succeed.

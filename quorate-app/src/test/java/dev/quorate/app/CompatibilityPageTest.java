@@ -49,7 +49,7 @@ class CompatibilityPageTest {
                 String.format(Locale.ROOT, "%,d", Limits.REQUEST_ARGUMENTS_MAX));
         section.row("reply to `MGET`", size(Limits.ANSWER_BYTES_MAX));
         section.row("reply to a script", "1 MiB");
-        section.row("memory of a script", "32 MiB");
+        section.row("memory of a script", "64 MiB");
         section.row("work of a write, a transaction or a script", "10,000,000 steps");
         section.row("size of what a transaction or script writes", size(Limits.ANSWER_BYTES_MAX));
         section.row(

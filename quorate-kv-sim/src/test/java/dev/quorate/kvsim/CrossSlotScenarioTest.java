@@ -28,7 +28,7 @@ class CrossSlotScenarioTest {
             new Counting(scenario, counts).run(seed);
         }
         System.getLogger(scenario.label()).log(System.Logger.Level.INFO, counts.toString());
-        assertThat(counts).containsKeys("calls", "intact watches", "aborted watches");
+        assertThat(counts).containsKeys("calls", "intact watches", "aborted watches", "messages");
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
         Report once = scenario.run(first);
         assertThat(scenario.run(first)).isEqualTo(once);

@@ -104,6 +104,9 @@ final class QuorateSystem implements PeerSystem {
             system.nodes.add(Quorate.start(QuorateConfig.load(founder.directory()), machines));
         }
         Setup.await(
+                "starting the nodes",
+                () -> system.nodes.stream().allMatch(node -> node.awaitReady(Duration.ZERO)));
+        Setup.await(
                 "electing leaders",
                 () -> IntStream.range(0, setup.groups()).allMatch(system::findLeader));
         return system;

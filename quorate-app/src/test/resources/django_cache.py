@@ -19,6 +19,9 @@ many = {f"item:{i}": i for i in range(300)}
 cache.set_many(many)
 assert cache.get_many(many) == many
 assert cache.incr("item:7", 3) == 10
+page = bytes(range(256)) * 8192
+cache.set("page", page)
+assert cache.get("page") == page
 assert sorted(cache.keys("item:29?")) == [f"item:29{i}" for i in range(10)]
 assert cache.delete_pattern("item:1*") == 111
 with cache.lock("lock", timeout=60):

@@ -3,6 +3,7 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.types.Limits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import redis.clients.jedis.exceptions.JedisException;
 class BackupIT {
     private static final int WRITERS = 6;
     private static final int GROUPS = 4;
+    private static final int LARGE_BYTES = Limits.VALUE_BYTES_MAX;
 
     @TempDir private Path directory;
 
@@ -64,6 +66,7 @@ class BackupIT {
             try (JedisCluster jedis = fleet.jedis();
                     ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
                 jedis.set("old", "value");
+                jedis.setrange("{s}large", LARGE_BYTES - 1, "x");
                 jedis.setex("short", 3600, "value");
                 jedis.hset("hash", Map.of("field", "1", "other", "2"));
                 for (int writer = 0; writer < WRITERS; writer++) {
@@ -81,6 +84,7 @@ class BackupIT {
                     run(0, "backup", backups.toString(), "--continuous", "--dir", home);
                     run(0, "backup", backups.toString(), "--dir", home);
                     backup = latest(backups);
+                    jedis.setrange("{s}large", 0, "archived");
                     changeLeader(fleet);
                     moment = awaitWrites(100);
                     awaitWrites(100);
@@ -144,6 +148,8 @@ class BackupIT {
             try (JedisCluster jedis = fleet.jedis()) {
                 assertThat(jedis.ttl("short")).isBetween(1L, 3600L);
                 assertThat(jedis.hgetAll("hash")).hasSize(2);
+                assertThat(jedis.strlen("{s}large")).isEqualTo(LARGE_BYTES);
+                assertThat(jedis.getrange("{s}large", 0, 7)).isEqualTo("archived");
                 for (Sent one : sent) {
                     boolean exists = jedis.exists(one.key());
                     present += exists ? 1 : 0;

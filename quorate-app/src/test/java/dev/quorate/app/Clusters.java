@@ -119,4 +119,9 @@ final class Clusters {
     static void kill(ReadyFile.Node node) {
         kill(PidFile.process(Path.of(node.dir())).orElseThrow().pid());
     }
+
+    /// A client for requests that take long.
+    static JedisCluster jedis(ReadyFile ready, Duration timeout) {
+        return jedis(ready, ATTEMPTS, timeout);
+    }
 }

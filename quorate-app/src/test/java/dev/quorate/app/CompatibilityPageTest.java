@@ -1,7 +1,9 @@
 package dev.quorate.app;
 
 import dev.quorate.kv.handler.CommandTable;
+import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,24 +44,37 @@ class CompatibilityPageTest {
         section.table("what", "at most");
         section.row("key", size(Limits.KEY_BYTES_MAX));
         section.row("value; an entry of a stream", size(Limits.VALUE_BYTES_MAX));
+        section.row("member of a set or sorted set", size(Limits.MEMBER_BYTES_MAX));
         section.row("channel, or pattern of channels", "1 KiB");
-        section.row("arguments of a request together", size(Limits.REQUEST_BYTES_MAX));
         section.row(
-                "arguments of a request",
-                String.format(Locale.ROOT, "%,d", Limits.REQUEST_ARGUMENTS_MAX));
-        section.row("reply to `MGET`", size(Limits.ANSWER_BYTES_MAX));
-        section.row("reply to a script", "1 MiB");
-        section.row("memory of a script", "64 MiB");
-        section.row("work of a write, a transaction or a script", "10,000,000 steps");
-        section.row("size of what a transaction or script writes", size(Limits.ANSWER_BYTES_MAX));
+                "arguments of a request or transaction, together", size(Limits.REQUEST_BYTES_MAX));
+        section.row("arguments of a request or transaction", number(Limits.REQUEST_ARGUMENTS_MAX));
+        section.row("reply, also of a script", size(Limits.ANSWER_BYTES_MAX));
+        section.row("memory of a script", size(LuaMeter.MEMORY_BYTES_MAX));
+        section.row(
+                "work of a write, a transaction or a script",
+                number(Work.STEPS_MAX)
+                        + " steps; "
+                        + number(Work.LARGE_STEPS_MAX)
+                        + " if it is large");
+        section.row(
+                "size of what a transaction or script writes before its last command",
+                size(Work.KEPT_BYTES_MAX)
+                        + "; "
+                        + size(Work.LARGE_KEPT_BYTES_MAX)
+                        + " in all if it is large");
         section.row(
                 "collections that a transaction or script creates",
                 "1,024; sorted sets count twice");
         section.assertIsIn(PAGE, "limits");
     }
 
-    private static String size(int bytes) {
-        int kib = bytes / 1024;
+    private static String number(long value) {
+        return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    private static String size(long bytes) {
+        long kib = bytes / 1024;
         return kib % 1024 == 0 ? kib / 1024 + " MiB" : kib + " KiB";
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,9 +57,12 @@ final class CrossSlotMix {
 
     private final Prng random;
     private final List<String> tags = new ArrayList<>(TAGS);
+    private final List<String> writes;
     private long lastNumber = 100;
 
-    CrossSlotMix(Prng random) {
+    /// @param allowed selects among the patterns of writes
+    CrossSlotMix(Prng random, Predicate<String> allowed) {
+        writes = WRITES.stream().filter(allowed).toList();
         this.random = random;
         Collections.shuffle(tags, random);
         tags.subList(2 + random.nextInt(TAGS.size() - 1), TAGS.size()).clear();
@@ -77,7 +81,7 @@ final class CrossSlotMix {
     }
 
     RedisCall write() {
-        return call(RedisCall.Kind.WRITE, random.pick(WRITES));
+        return call(RedisCall.Kind.WRITE, random.pick(writes));
     }
 
     RedisCall watch() {

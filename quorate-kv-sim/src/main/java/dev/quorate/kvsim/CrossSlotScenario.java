@@ -1,9 +1,12 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.core.NodeConfig;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.Violation;
 import dev.quorate.transaction.LockTable;
@@ -19,7 +22,9 @@ public enum CrossSlotScenario implements ApplicationScenario {
     /// Crashes, partitions, pauses, and slow and full disks.
     STORE_SLOTS,
     /// No faults: every call must succeed.
-    STORE_SLOTS_CALM;
+    STORE_SLOTS_CALM,
+    /// With or without faults, and some values are too large for a log entry.
+    STORE_LARGE;
 
     @Override
     public String label() {
@@ -33,11 +38,13 @@ public enum CrossSlotScenario implements ApplicationScenario {
 
     /// Runs the scenario, and returns how often each kind of call has succeeded.
     Map<String, Integer> playCounting(SimCluster cluster) {
-        CrossSlotStore store = new CrossSlotStore(cluster, this == STORE_SLOTS_CALM);
+        boolean isCalm =
+                this == STORE_LARGE ? cluster.random().chance(0.3) : this == STORE_SLOTS_CALM;
+        CrossSlotStore store = new CrossSlotStore(cluster, isCalm, this == STORE_LARGE);
         cluster.create(
                 store,
-                StoreScenario.STORE_CALM.config(store.random),
-                this == STORE_SLOTS_CALM ? Faults.NONE : StoreScenario.drawFaults(store.random),
+                config(store.random),
+                isCalm ? Faults.NONE : StoreScenario.drawFaults(store.random),
                 1,
                 ClusterVersion.LATEST);
         try {
@@ -50,6 +57,31 @@ public enum CrossSlotScenario implements ApplicationScenario {
         } finally {
             store.close();
         }
+    }
+
+    private SimConfig config(Prng random) {
+        SimConfig usual = StoreScenario.STORE_CALM.config(random);
+        if (this != STORE_LARGE) {
+            return usual;
+        }
+        SimConfig.Shell shell = usual.shell();
+        return new SimConfig(
+                usual.nodes(),
+                usual.groups(),
+                usual.replicas(),
+                usual.timing(),
+                usual.raftLimits(),
+                // pieces of moves are an eighth of the room for requests, and must fit a simulated
+                // entry
+                new NodeConfig.NodeLimits(
+                        4096, 4096, 1 << 20, 1_000, 640 << 10, 500_000_000L, 1_000),
+                new SimConfig.Shell(
+                        1 << 20,
+                        shell.turnInputsMax(),
+                        shell.mailboxMax(),
+                        shell.flushEvery(),
+                        shell.applyCost()),
+                usual.load());
     }
 
     private static void run(CrossSlotStore store) {

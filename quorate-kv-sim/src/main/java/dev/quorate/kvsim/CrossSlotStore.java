@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.CommandOrder;
@@ -12,6 +13,7 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,19 +41,21 @@ final class CrossSlotStore extends SimProgram {
     private final int pipelineMax;
     private final int database;
     private final boolean isCalm;
+    private final @Nullable LargeValues large;
     private final List<Caller> callers = new ArrayList<>();
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
     private int unknown;
 
-    CrossSlotStore(SimCluster cluster, boolean isCalm) {
+    CrossSlotStore(SimCluster cluster, boolean isCalm, boolean hasLargeValues) {
         super(cluster);
+        large = hasLargeValues ? new LargeValues(this) : null;
         this.isCalm = isCalm;
         order = random.chance(0.75) ? CommandOrder.CONNECTION : CommandOrder.VSHARD;
         // commands without an order multiply the orders to search
         pipelineMax = order == CommandOrder.CONNECTION ? 6 : 3;
         database = random.chance(0.3) ? 1 : 0;
         messages = new MessageClients(this, this::connect, isCalm);
-        mix = new CrossSlotMix(random);
+        mix = new CrossSlotMix(random, large == null ? _ -> true : large::allows);
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(3_000, 200_000)), random.pick(List.of(1, 4, 1_000)));
@@ -79,7 +83,11 @@ final class CrossSlotStore extends SimProgram {
                         process.node.newTransactionClient(this::create));
         listeners.put(
                 process,
-                RespChannel.listener(process.node, ListenerRole.PLAIN, VALUE_BYTES, order));
+                RespChannel.listener(
+                        process.node,
+                        ListenerRole.PLAIN,
+                        large == null ? VALUE_BYTES : Limits.VALUE_BYTES_MAX,
+                        order));
     }
 
     /// Reads and deletes all keys.
@@ -113,7 +121,7 @@ final class CrossSlotStore extends SimProgram {
             }
             if (channel != null && !calls.isEmpty()) {
                 calls.forEach(this::begin);
-                channel.send(calls);
+                channel.send(large == null ? calls : calls.stream().map(large::padded).toList());
                 receive();
             }
         }
@@ -145,7 +153,11 @@ final class CrossSlotStore extends SimProgram {
                 pending.clear();
             }
             if (channel != null && !pending.isEmpty()) {
-                channel.receive().forEach(reply -> replied(pending.remove(), reply));
+                channel.receive()
+                        .forEach(reply ->
+                                replied(
+                                        pending.remove(),
+                                        large == null ? reply : large.plain(reply)));
             }
         }
     }
@@ -185,6 +197,13 @@ final class CrossSlotStore extends SimProgram {
     @Override
     public StoredMachine create(GroupId group) {
         return new StoreMachine(group, sizes, StoreMachine.Observer.NONE, new SimEngine());
+    }
+
+    @Override
+    public void configure(NodeCore core) {
+        if (large != null) {
+            core.limitTransactions(LargeValues.LIMITS);
+        }
     }
 
     @Override

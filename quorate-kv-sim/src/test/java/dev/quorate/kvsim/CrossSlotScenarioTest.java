@@ -23,13 +23,17 @@ class CrossSlotScenarioTest {
     void seedsHaveASerialOrder(CrossSlotScenario scenario) {
         Map<String, Integer> counts = new TreeMap<>();
         long first = Long.getLong("sim.base", 1);
-        int seeds = Integer.getInteger("slots.seeds", 10);
+        int seeds =
+                Integer.getInteger(
+                        "slots.seeds", scenario == CrossSlotScenario.STORE_LARGE ? 4 : 10);
         for (long seed = first; seed < first + seeds; seed++) {
             new Counting(scenario, counts).run(seed);
         }
         System.getLogger(scenario.label()).log(System.Logger.Level.INFO, counts.toString());
         assertThat(counts).containsKeys("calls", "intact watches", "aborted watches", "messages");
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
+        assertThat(counts.containsKey("large replies"))
+                .isEqualTo(scenario == CrossSlotScenario.STORE_LARGE);
         Report once = scenario.run(first);
         assertThat(scenario.run(first)).isEqualTo(once);
     }

@@ -23,7 +23,9 @@ class ScratchMachineTest {
     private static Reply append(StateMachine machine, long index) {
         KvWrite write =
                 new KvWrite.Append(
-                        Bytes.utf8("k"), Bytes.wrap(new byte[200_000]), Limits.VALUE_BYTES_MAX);
+                        Bytes.utf8("k"),
+                        Bytes.wrap(new byte[200_000]),
+                        Limits.SMALL_VALUE_BYTES_MAX);
         return ReplyCodec.decode(
                 machine.apply(
                                 List.of(

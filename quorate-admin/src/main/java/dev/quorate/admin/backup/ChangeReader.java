@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.Limits;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads archived changes from a position on, to their end or the first damage: the changes after
 /// it cannot be used. The incomplete last frame of a killed or running writer is no damage.
 final class ChangeReader implements AutoCloseable {
-    /// Largest frame that is possible: all users, with the longest rules.
-    private static final int FRAME_BYTES_MAX = 16 << 20;
+    /// Largest frame that is possible: some changes, and one with the longest value.
+    private static final int FRAME_BYTES_MAX = 2 * Limits.VALUE_BYTES_MAX;
 
     private static final int HEADER_BYTES = Integer.BYTES + 1 + Long.BYTES;
     private static final int PREFIX_BYTES = 2 * Integer.BYTES;

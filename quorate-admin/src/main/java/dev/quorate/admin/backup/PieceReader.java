@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the pieces of some files, one after the other.
 final class PieceReader implements AutoCloseable {
-    private static final int PIECE_BYTES_MAX = 8 << 20;
+    /// A piece ends with the row that makes it exceed its usual size.
+    private static final int PIECE_BYTES_MAX = 2 * Limits.VALUE_BYTES_MAX;
 
     private final Iterator<Path> files;
     private @Nullable DataInputStream file;

@@ -44,7 +44,12 @@ final class KeyFit {
             }
         }
         for (List<Bytes> command : ValueCommands.creating(key.name(), key.value())) {
-            String reason = reason(command);
+            String reason =
+                    reason(
+                            command,
+                            hasMembers(key.value())
+                                    ? Limits.MEMBER_BYTES_MAX
+                                    : Limits.VALUE_BYTES_MAX);
             if (reason != null) {
                 return reason;
             }
@@ -52,11 +57,15 @@ final class KeyFit {
         return null;
     }
 
+    private static boolean hasMembers(RdbValue value) {
+        return value instanceof RdbValue.Members || value instanceof RdbValue.Scores;
+    }
+
     /// Large elements have a command of their own.
-    private static @Nullable String reason(List<Bytes> command) {
+    private static @Nullable String reason(List<Bytes> command, int wordBytesMax) {
         for (Bytes word : command) {
-            if (word.length() > Limits.VALUE_BYTES_MAX) {
-                return excess("a value", word.length(), "bytes", Limits.VALUE_BYTES_MAX);
+            if (word.length() > wordBytesMax) {
+                return excess("a value", word.length(), "bytes", wordBytesMax);
             }
         }
         long bytes = ValueCommands.lengthOf(command);

@@ -15,6 +15,7 @@ public final class ClientMemory {
     private final long bytesMax;
     private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
     private long usedBytes;
+    private long queuedBytes;
 
     private record Waiter(long bytes, Runnable granted) {}
 
@@ -54,6 +55,22 @@ public final class ClientMemory {
 
     public void release(long bytes) {
         adjust(-bytes);
+    }
+
+    /// Adds to the memory of long open transactions, which may have half as much again. It is not
+    /// waited for: their clients decide when they end.
+    ///
+    /// @param ownBytes what this transaction has already; a single one may exceed the limit
+    /// @return false if there is no room
+    synchronized boolean queue(long bytes, long ownBytes) {
+        boolean fits = queuedBytes == ownBytes || queuedBytes + bytes <= bytesMax / 2;
+        queuedBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    /// Releases memory from [#queue].
+    synchronized void dequeue(long bytes) {
+        queuedBytes -= bytes;
     }
 
     private boolean fits(long bytes) {

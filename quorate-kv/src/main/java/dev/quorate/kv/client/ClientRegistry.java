@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 /// What the listeners of a server share: ids, counters and memory of their clients. Thread-safe.
 public final class ClientRegistry {
     private final ClientMemory memory;
+    private final ClientMemory largeMemory;
     private final LiveCounters counters;
     private final CommandStats commandStats = new CommandStats();
     private final SlowLog slowLog;
@@ -33,6 +34,7 @@ public final class ClientRegistry {
         this.pubSub = new PubSub(cluster);
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
+        this.largeMemory = new ClientMemory(options.clientBytesMax());
         this.counters = new LiveCounters(memory);
         this.connectionsLimit = options.connectionsMax();
         this.connectionsMax = connectionsLimit;
@@ -47,6 +49,11 @@ public final class ClientRegistry {
 
     public ClientMemory memory() {
         return memory;
+    }
+
+    /// The memory for large requests and replies, so that small ones never wait for them.
+    public ClientMemory largeMemory() {
+        return largeMemory;
     }
 
     public LiveCounters liveCounters() {

@@ -29,7 +29,9 @@ public final class KvServerOptions {
     private Duration retryTime = Duration.ofMillis(1_200);
     private Duration stall = Duration.ofSeconds(5);
     private long clientBytesMax =
-            Math.max(2L * Limits.ANSWER_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PART);
+            Math.max(
+                    2L * Limits.SMALL_ANSWER_BYTES_MAX,
+                    Runtime.getRuntime().maxMemory() / HEAP_PART);
     private int threads = 2;
     private CommandOrder order = CommandOrder.CONNECTION;
     private Bytes password = Bytes.EMPTY;
@@ -208,6 +210,13 @@ public final class KvServerOptions {
 
     public int valueBytesMax() {
         return valueBytesMax;
+    }
+
+    /// Longest value while large requests are not available, and in a small reply.
+    public int smallValueBytesMax() {
+        return valueBytesMax > Limits.SMALL_REQUEST_BYTES_MAX
+                ? Limits.SMALL_VALUE_BYTES_MAX
+                : valueBytesMax;
     }
 
     public int inFlightMax() {

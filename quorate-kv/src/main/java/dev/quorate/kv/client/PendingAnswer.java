@@ -33,6 +33,8 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     private @Nullable Reply reply;
     private final List<CompletableFuture<Reply>> underWay = new ArrayList<>(1);
     private boolean cancellable;
+    private @Nullable LargeReservation large;
+    private @Nullable Runnable whenFirst;
 
     /// @param request its arguments; empty if it could not be read
     /// @param heldBytes memory reserved for the request and its answer
@@ -136,11 +138,39 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         cancellable = isRead;
     }
 
+    /// The memory for a large request or reply; null if it needs none.
+    public @Nullable LargeReservation large() {
+        return large;
+    }
+
+    /// Makes it a large request, which releases this memory when its answer is sent.
+    public void large(LargeReservation reservation) {
+        large = reservation;
+    }
+
+    /// Runs an action once all earlier answers are sent.
+    public void whenFirst(Runnable action) {
+        whenFirst = action;
+    }
+
+    /// All earlier answers are sent.
+    public void isFirstNow() {
+        Runnable action = whenFirst;
+        whenFirst = null;
+        if (action != null) {
+            action.run();
+        }
+    }
+
     /// Sets the answer and reduces the reservation to its size.
     public void answer(Reply known) {
         reply = mapping.apply(known);
         tookNanos = ageNanos();
         long bytes = Reply.sizeBytes(known);
+        if (large != null && large.isGranted()) {
+            large.shrink(bytes);
+            bytes = 0;
+        }
         memory.adjust(bytes - heldBytes);
         heldBytes = bytes;
     }
@@ -152,6 +182,11 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         }
         var _ =
                 CompletableFuture.allOf(underWay.toArray(CompletableFuture[]::new))
-                        .whenComplete((_, _) -> memory.release(heldBytes));
+                        .whenComplete((_, _) -> {
+                            memory.release(heldBytes);
+                            if (large != null) {
+                                large.releaseLater();
+                            }
+                        });
     }
 }

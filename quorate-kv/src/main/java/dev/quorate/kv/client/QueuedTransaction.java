@@ -11,6 +11,7 @@ import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
@@ -28,8 +29,11 @@ import java.util.stream.IntStream;
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
 /// loop only, which waits for the answer to `WATCH`.
 public final class QueuedTransaction {
-    /// Largest total size of the arguments of a transaction.
-    private static final long BYTES_MAX = 1 << 20;
+    /// Size of the arguments of a short transaction; the only kind before cluster version 4.
+    private static final long SHORT_BYTES_MAX = 1 << 20;
+
+    /// Memory of a queued argument beside its bytes.
+    private static final int ARGUMENT_BYTES = 128;
 
     private static final Reply QUEUED = new Reply.Simple("QUEUED");
     private static final int NO_SLOT = -1;
@@ -42,7 +46,13 @@ public final class QueuedTransaction {
     /// Used if there are only messages, or scripts without keys.
     private int channelSlot = NO_SLOT;
 
+    private RequestSize size = RequestSize.NONE;
+    private RequestSize executed = RequestSize.NONE;
+
+    // memory that is reserved like that of requests, and through ClientMemory.queue
     private long bytes;
+    private long longBytes;
+
     private long watchedBytes;
     private boolean isOpen;
     private boolean isAborted;
@@ -84,8 +94,8 @@ public final class QueuedTransaction {
             ClientMemory memory)
             throws RefusedException {
         Queued queued = new Queued(spec, request, command, session.takeReplyMapping());
-        bytes += reserve(request, memory, bytes, BYTES_MAX, "the transaction");
         if (!isAborted) {
+            count(request, route, memory);
             steps.add(queued);
         }
         if (command instanceof Plan.Answer) {
@@ -105,6 +115,39 @@ public final class QueuedTransaction {
         return new Plan.Answer(QUEUED);
     }
 
+    private void count(List<Bytes> request, ShardRoute route, ClientMemory memory)
+            throws RefusedException {
+        RequestSize own = RequestSize.of(request);
+        size = size.plus(own);
+        if (!route.hasLargeRequests() || (size.bytes() <= SHORT_BYTES_MAX && !size.isLarge())) {
+            bytes += reserve(request, memory, bytes, SHORT_BYTES_MAX, "the transaction");
+            return;
+        }
+        if (size.bytes() > Limits.REQUEST_BYTES_MAX
+                || size.arguments() > Limits.REQUEST_ARGUMENTS_MAX) {
+            throw RefusedException.because(
+                    "ERR the transaction exceeds %d bytes or %d arguments"
+                            .formatted(Limits.REQUEST_BYTES_MAX, Limits.REQUEST_ARGUMENTS_MAX));
+        }
+        long moreBytes = own.bytes() + ARGUMENT_BYTES * own.arguments();
+        if (!memory.queue(moreBytes, longBytes)) {
+            throw shortOfMemory();
+        }
+        longBytes += moreBytes;
+    }
+
+    private static RefusedException shortOfMemory() {
+        return RefusedException.because(
+                "ERR there is too little memory for the transaction; try again later");
+    }
+
+    /// The size of the commands that the last request has executed, if that was `EXEC`.
+    public RequestSize takeExecuted() {
+        RequestSize taken = executed;
+        executed = RequestSize.NONE;
+        return taken;
+    }
+
     /// Counts a request towards the memory of all clients, until the transaction ends.
     ///
     /// @return its size
@@ -117,8 +160,7 @@ public final class QueuedTransaction {
             throw RefusedException.because("ERR " + what + " exceeds " + bytesMax + " bytes");
         }
         if (memory.isShort()) {
-            throw RefusedException.because(
-                    "ERR there is too little memory for the transaction; try again later");
+            throw shortOfMemory();
         }
         memory.adjust(size);
         return size;
@@ -166,6 +208,7 @@ public final class QueuedTransaction {
         boolean crosses = watchedSlot != NO_SLOT && slot != NO_SLOT && watchedSlot != slot;
         List<Watched> seen = watched.all();
         List<Queued> queued = List.copyOf(steps);
+        executed = wasAborted ? RequestSize.NONE : size;
         end(memory);
         if (wasAborted) {
             session.select(before);
@@ -245,8 +288,8 @@ public final class QueuedTransaction {
                 };
         return new Reply.Failure(
                 "NOPERM ACLs rules changed between the moment the transaction was accumulated and"
-                    + " the EXEC call. This command is no longer allowed for the following reason:"
-                    + " no permission to "
+                        + " the EXEC call. This command is no longer allowed for the following reason:"
+                        + " no permission to "
                         + action);
     }
 
@@ -273,8 +316,11 @@ public final class QueuedTransaction {
     /// Forgets everything, also when the client disconnects.
     public void end(ClientMemory memory) {
         memory.release(bytes + watchedBytes);
+        memory.dequeue(longBytes);
         watchedBytes = 0;
         bytes = 0;
+        longBytes = 0;
+        size = RequestSize.NONE;
         steps.clear();
         if (watchedSlot != NO_SLOT) {
             watched = new WatchedVersions();
@@ -299,6 +345,14 @@ public final class QueuedTransaction {
         }
         if (!spansSlots && watchedSlot != NO_SLOT && watchedSlot != slotOfKeys) {
             throw crossSlot();
+        }
+        RequestSize asked = RequestSize.of(request);
+        if (asked.isLarge()) {
+            throw RefusedException.because(
+                    "ERR WATCH takes at most %d keys of %d bytes together"
+                            .formatted(
+                                    Limits.SMALL_REQUEST_ARGUMENTS_MAX - 1,
+                                    Limits.SMALL_REQUEST_BYTES_MAX));
         }
         // a client may watch the same keys again and again; the first version counts
         if (watched.includes(keys)) {

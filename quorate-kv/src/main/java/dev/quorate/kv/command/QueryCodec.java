@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// Encoding of queries: a version, an opcode, then the fields in the order of the record.
 public final class QueryCodec {
     private static final int VERSION = 1;
+
+    /// In place of the version, from cluster version 4 on: a reply that is not small is refused.
+    private static final int SMALL = 2;
+
     private static final int GET = 1;
     private static final int GET_MANY = 2;
     private static final int EXISTS = 3;
@@ -60,7 +64,20 @@ public final class QueryCodec {
 
     /// Encodes a query.
     public static Bytes encode(KvQuery query) {
-        BytesWriter out = new BytesWriter().u8(VERSION);
+        return encode(query, new BytesWriter().u8(VERSION));
+    }
+
+    /// Encodes a query that gets [Reply.TooLarge] unless its reply is small.
+    public static Bytes encodeSmall(KvQuery query) {
+        return encode(query, new BytesWriter().u8(SMALL));
+    }
+
+    /// Whether a query is from [#encodeSmall].
+    public static boolean isSmall(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == SMALL;
+    }
+
+    private static Bytes encode(KvQuery query, BytesWriter out) {
         switch (query) {
             case Get(Bytes key) -> out.u8(GET).bytes(key);
             case GetMany(List<Bytes> keys) -> out.u8(GET_MANY).list(keys);
@@ -114,7 +131,7 @@ public final class QueryCodec {
     public static KvQuery decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != SMALL) {
             throw new MalformedBytes("query of version " + version);
         }
         int opcode = in.u8();

@@ -1,6 +1,7 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,19 @@ public sealed interface Reply {
     /// A script has used a key outside of its slot, and its entry was rolled back. No script can
     /// return this type, so it is safe to run the script again as a transaction.
     record OtherSlots(String text) implements AnyError {}
+
+    /// The request or its reply is not small, and the request had no effect. The node reserves
+    /// memory, and executes it as a large one. No script can return this type.
+    ///
+    /// @param bytes size of the request or the reply
+    record TooLarge(long bytes) implements AnyError {
+        @Override
+        public String text() {
+            return "ERR a request or reply of "
+                    + bytes
+                    + " bytes needs a server that runs in a node";
+        }
+    }
 
     /// The cluster has not delivered a result. Only this type leads to retries; no state machine
     /// returns it.
@@ -178,6 +192,29 @@ public sealed interface Reply {
             bytes += sizeBytes(item);
         }
         return bytes;
+    }
+
+    /// Whether a reply fits the memory that a node reserves for a request at first.
+    static boolean isSmall(Reply reply, boolean hasScript) {
+        long bytes = sizeBytes(reply);
+        return bytes <= Limits.SMALL_VALUE_BYTES_MAX
+                || (!hasScript && bytes <= Limits.SMALL_ANSWER_BYTES_MAX && hasSmallValues(reply));
+    }
+
+    private static boolean hasSmallValues(Reply reply) {
+        return switch (reply) {
+            case Nil _, NoSequence _, Int _, Real _, Simple _, AnyError _ -> true;
+            case Bulk(Bytes value) -> value.length() <= Limits.SMALL_VALUE_BYTES_MAX;
+            case Sequence(List<Reply> items) -> hasSmallValues(items);
+            case Dictionary(List<Reply> items) -> hasSmallValues(items);
+            case Members(List<Reply> items) -> hasSmallValues(items);
+            case Scored(List<Reply> items) -> hasSmallValues(items);
+            case Keyed(List<Reply> items) -> hasSmallValues(items);
+        };
+    }
+
+    private static boolean hasSmallValues(List<Reply> items) {
+        return items.stream().allMatch(Reply::hasSmallValues);
     }
 
     /// Text as [Bulk].

@@ -22,6 +22,7 @@ public final class ReplyCodec {
     private static final int SCORED = 10;
     private static final int KEYED = 11;
     private static final int OTHER_SLOTS = 12;
+    private static final int TOO_LARGE = 20;
 
     /// Precedes the result of an entry that has published, from cluster version 4 on.
     private static final int PUBLISHED = 30;
@@ -68,6 +69,7 @@ public final class ReplyCodec {
             case Reply.NoSequence() -> out.u8(NO_SEQUENCE);
             case Reply.Simple(String text) -> out.u8(SIMPLE).bytes(Bytes.utf8(text));
             case Reply.OtherSlots(String text) -> out.u8(OTHER_SLOTS).bytes(Bytes.utf8(text));
+            case Reply.TooLarge(long bytes) -> out.u8(TOO_LARGE).i64(bytes);
             case Reply.AnyError error -> out.u8(ERROR).bytes(Bytes.utf8(error.text()));
             case Reply.Int(long value) -> out.u8(NUMBER).i64(value);
             case Reply.Bulk(Bytes value) -> out.u8(BULK).bytes(value);
@@ -96,6 +98,7 @@ public final class ReplyCodec {
             case SIMPLE -> new Reply.Simple(in.bytes().toUtf8());
             case ERROR -> new Reply.Failure(in.bytes().toUtf8());
             case OTHER_SLOTS -> new Reply.OtherSlots(in.bytes().toUtf8());
+            case TOO_LARGE -> new Reply.TooLarge(in.i64());
             case NUMBER -> new Reply.Int(in.i64());
             case BULK -> new Reply.Bulk(in.bytes());
             case SEQUENCE -> new Reply.Sequence(items(in, depth));

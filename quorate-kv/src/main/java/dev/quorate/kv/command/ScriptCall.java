@@ -25,9 +25,6 @@ public record ScriptCall(
         int database,
         ScriptMode mode,
         Bytes digest) {
-    /// Largest answer, in bytes. Memory is reserved for it before the script runs.
-    public static final long ANSWER_BYTES_MAX = 1L << 20;
-
     /// Longest text that a vShard keeps, and most bytes of all its texts.
     public static final int KEPT_BYTES_MAX = 2 << 20;
 

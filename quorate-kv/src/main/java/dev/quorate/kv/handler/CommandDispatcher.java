@@ -17,6 +17,7 @@ import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.KeyspaceScope;
 import dev.quorate.kv.route.ListenerRole;
@@ -80,9 +81,8 @@ public final class CommandDispatcher {
         HostPort announced = HostPort.parse(options.announced());
         this.address =
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
-        this.dataCommands = new DataCommands(options.valueBytesMax());
-        this.scripting =
-                new ScriptingCommands(clients.scripts(), this::scope, options.valueBytesMax());
+        this.dataCommands = new DataCommands();
+        this.scripting = new ScriptingCommands(clients.scripts(), this::scope);
         this.aclCommands = new AclCommands(clients.users(), table, cluster::version);
 
         this.configCommands = new ConfigCommands(options, clients, listener);
@@ -108,7 +108,7 @@ public final class CommandDispatcher {
                                 options.reads(),
                                 options.readOnly(),
                                 role),
-                        options.valueBytesMax());
+                        this::valueBytesMax);
         this.topology = topologyOf(cluster.view(), Map.of());
     }
 
@@ -126,6 +126,11 @@ public final class CommandDispatcher {
 
     public KvServerOptions options() {
         return options;
+    }
+
+    /// Longest value that clients may write now, in bytes.
+    int valueBytesMax() {
+        return route.hasLargeRequests() ? options.valueBytesMax() : options.smallValueBytesMax();
     }
 
     /// Adds an answered command to the slow log and to the traces, if it belongs there. Commands
@@ -241,6 +246,9 @@ public final class CommandDispatcher {
             CommandSpec spec = command.spec();
             session.began(spec.name());
             clients.users().check(session, spec, request);
+            if (!route.hasLargeRequests()) {
+                RequestSize.of(request).requireSmall();
+            }
             Database database = session.database();
             Call call =
                     new Call(this, session, spec, DatabaseNames.qualify(database, spec, request));
@@ -259,11 +267,16 @@ public final class CommandDispatcher {
             }
             return command.handler().plan(call);
         } catch (RefusedException e) {
-            if (session.transaction().isOpen()) {
-                session.transaction().abort();
-            }
-            return new Plan.Answer(new Reply.Failure(String.valueOf(e.getMessage())));
+            return refusal(session, String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Refuses a request, and with it the transaction that it is part of.
+    public Plan refusal(ClientSession session, String error) {
+        if (session.transaction().isOpen()) {
+            session.transaction().abort();
+        }
+        return new Plan.Answer(new Reply.Failure(error));
     }
 
     /// The rules of a client's user.

@@ -58,7 +58,7 @@ final class CrossSlotBeforeV4 {
     }
 
     private static Plan inSteps(Callable<Reply> action) {
-        return KeyTransfer.blocking(action, Limits.ANSWER_BYTES_MAX, /* isRead= */ false);
+        return KeyTransfer.blocking(action, Limits.SMALL_ANSWER_BYTES_MAX, /* isRead= */ false);
     }
 
     /// Makes the reply from those of the parts.

@@ -15,15 +15,6 @@ import java.util.List;
 
 /// Plans requests with keys.
 final class DataCommands {
-    private final DataRequests inOneSlot;
-    private final DataRequests inAnySlots;
-
-    /// @param valueBytesMax longest value, in bytes
-    DataCommands(int valueBytesMax) {
-        inOneSlot = new DataRequests(valueBytesMax);
-        inAnySlots = new DataRequests(valueBytesMax, /* spansSlots= */ true);
-    }
-
     /// Plans one of [DataRequests#COMMANDS]. In a transaction it does not wait.
     Plan plan(Call call) throws RefusedException {
         CommandSpec spec = call.spec();
@@ -32,6 +23,8 @@ final class DataCommands {
                         ? DatabaseCommands.withoutDatabase(call)
                         : call.request();
         ShardRoute route = call.server().route();
+        int valueBytesMax = call.server().valueBytesMax();
+        DataRequests inOneSlot = new DataRequests(valueBytesMax);
         boolean isQueued = call.transaction().isOpen();
         if (spec.group() == CommandGroup.PUBSUB) {
             DataCall message = inOneSlot.call(spec, request);
@@ -46,7 +39,7 @@ final class DataCommands {
                 return divided;
             }
         }
-        DataRequests requests = spansSlots ? inAnySlots : inOneSlot;
+        DataRequests requests = new DataRequests(valueBytesMax, spansSlots);
         List<Bytes> keys = spec.keys(request);
         int slot = requests.firstSlot(keys);
         KvWrite.Step step = requests.step(spec, request);

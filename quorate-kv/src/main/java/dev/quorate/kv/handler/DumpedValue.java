@@ -29,7 +29,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
     private static final List<Type> TYPES = List.of(Type.values());
 
     /// Redis compresses its payloads. Packed elements count twice, see [RdbPayload#decode].
-    private static final long EXPANDED_BYTES_MAX = 2L * Limits.REQUEST_BYTES_MAX;
+    private static final long EXPANDED_BYTES_MAX = Limits.REQUEST_BYTES_MAX;
 
     /// Types with the commands that read and create their values. Their order is part of the
     /// format: append only.

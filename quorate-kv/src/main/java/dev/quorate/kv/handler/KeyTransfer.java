@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `DUMP` and `RESTORE`, with which cluster clients take a value out of its slot.
@@ -42,7 +43,7 @@ final class KeyTransfer {
                                     "2.6.0",
                                     "O(N)",
                                     "Returns the value of a key as bytes for RESTORE.")
-                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .differs("In a format of Quorate, with at most 31 MiB.")
                             .runs(call -> call.server().keyTransfer().planDump(call.request())),
                     GENERIC.write("restore", -4, DENYOOM)
                             .key(1)
@@ -64,11 +65,11 @@ final class KeyTransfer {
     static final int ATTEMPTS_MAX = 100;
 
     private final ShardRoute route;
-    private final DataRequests requests;
+    private final IntSupplier valueBytesMax;
 
-    KeyTransfer(ShardRoute route, int valueBytesMax) {
+    KeyTransfer(ShardRoute route, IntSupplier valueBytesMax) {
         this.route = route;
-        this.requests = new DataRequests(valueBytesMax);
+        this.valueBytesMax = valueBytesMax;
     }
 
     private static int slotOf(Bytes key) {
@@ -205,7 +206,7 @@ final class KeyTransfer {
         if (!spec.fits(words.size())) {
             throw DumpedValue.badFormat(); // it has no elements
         }
-        return requests.step(spec, words);
+        return new DataRequests(valueBytesMax.getAsInt()).step(spec, words);
     }
 
     static Reply succeeded(Reply reply) throws RefusedException {

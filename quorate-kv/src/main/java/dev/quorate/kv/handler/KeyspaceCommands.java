@@ -45,7 +45,9 @@ final class KeyspaceCommands {
     private static final int PAGE_ROWS = 1_000;
     private static final Reply TOO_LARGE =
             new Reply.Failure(
-                    "ERR reply exceeds " + Limits.ANSWER_BYTES_MAX + " bytes: use SCAN instead");
+                    "ERR reply exceeds "
+                            + Limits.SMALL_ANSWER_BYTES_MAX
+                            + " bytes: use SCAN instead");
 
     private final Supplier<KeyspaceScope> scope;
     private final ShardRoute route;
@@ -107,7 +109,7 @@ final class KeyspaceCommands {
         Bytes pattern = ScanOptions.pattern(request.get(1));
         Listing listing = new Listing(database, pattern, _ -> true, Long.MAX_VALUE);
         return new Plan.Exclusive(
-                () -> listing.attempt(scope.get().groups()), Limits.ANSWER_BYTES_MAX, true);
+                () -> listing.attempt(scope.get().groups()), Limits.SMALL_ANSWER_BYTES_MAX, true);
     }
 
     Plan planRandom(Database database) {
@@ -162,7 +164,7 @@ final class KeyspaceCommands {
                         () ->
                                 new Listing(Database.FIRST, Bytes.EMPTY, inSlot, max)
                                         .attempt(scope.get().groups(vshard, vshard + 1)),
-                        Limits.ANSWER_BYTES_MAX,
+                        Limits.SMALL_ANSWER_BYTES_MAX,
                         true);
     }
 
@@ -242,7 +244,7 @@ final class KeyspaceCommands {
                     bytes += Reply.sizeBytes(one);
                 }
             }
-            if (bytes > Limits.ANSWER_BYTES_MAX) {
+            if (bytes > Limits.SMALL_ANSWER_BYTES_MAX) {
                 return TOO_LARGE;
             }
             return found.size() < max ? null : Reply.OK;

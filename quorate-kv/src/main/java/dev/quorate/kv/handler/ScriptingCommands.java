@@ -8,7 +8,6 @@ import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.ScriptCache;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.request.AclCategory;
 import dev.quorate.kv.request.CommandDefinition;
@@ -25,6 +24,7 @@ import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -75,13 +75,11 @@ final class ScriptingCommands {
 
     private final ScriptCache scripts;
     private final Supplier<KeyspaceScope> scope;
-    private final int valueBytesMax;
 
     /// @param scope the vShards of this node; scripts without keys run in one of them
-    ScriptingCommands(ScriptCache scripts, Supplier<KeyspaceScope> scope, int valueBytesMax) {
+    ScriptingCommands(ScriptCache scripts, Supplier<KeyspaceScope> scope) {
         this.scripts = scripts;
         this.scope = scope;
-        this.valueBytesMax = valueBytesMax;
     }
 
     private static CommandPlanner eval(boolean isNamed) {
@@ -99,6 +97,7 @@ final class ScriptingCommands {
                             : "ERR Number of keys can't be greater than number of args");
         }
         List<Bytes> keys = request.subList(3, 3 + (int) count);
+        int valueBytesMax = client.server().valueBytesMax();
         int slot =
                 keys.isEmpty()
                         ? ownSlot()
@@ -136,7 +135,7 @@ final class ScriptingCommands {
                 () ->
                         cluster.fetch(name)
                                 .thenCompose(fetched -> runFetched(planned, name, fetched)),
-                ScriptCall.ANSWER_BYTES_MAX,
+                Limits.SMALL_VALUE_BYTES_MAX,
                 false);
     }
 

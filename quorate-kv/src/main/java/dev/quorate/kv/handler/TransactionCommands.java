@@ -42,7 +42,7 @@ final class TransactionCommands {
                             .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
                             .doc("1.2.0", "O(N)", "Begins a transaction.")
-                            .differs("Up to 1 MiB of commands with keys.")
+                            .differs("Up to 32 MiB of commands.")
                             .runs(call -> call.transaction().begin(call.session())),
                     TRANSACTIONS
                             .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)

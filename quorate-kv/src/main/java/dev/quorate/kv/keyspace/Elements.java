@@ -16,7 +16,7 @@ public final class Elements {
     /// Most elements that one command moves or stores, besides those in its arguments.
     public static final int MOVED_MAX = 100_000;
 
-    private static final long MOVED_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+    private static final long MOVED_BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
 
     private final Keyspace keys;
 

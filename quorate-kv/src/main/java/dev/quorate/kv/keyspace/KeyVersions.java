@@ -25,7 +25,7 @@ final class KeyVersions {
     /// Rows that are kept however old they are, and rows that are kept at most.
     private static final int KEPT = 1_024;
 
-    private static final int KEPT_MAX = Limits.REQUEST_ARGUMENTS_MAX;
+    private static final int KEPT_MAX = Limits.SMALL_REQUEST_ARGUMENTS_MAX;
 
     /// How long a row is kept at least after a `WATCH`.
     private static final long WATCH_MICROS = 15_000_000;

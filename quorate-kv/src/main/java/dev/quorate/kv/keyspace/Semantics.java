@@ -3,6 +3,7 @@ package dev.quorate.kv.keyspace;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Limits;
 
 /// The rules of one cluster version. A log entry names its version, so that every build gives it
 /// the same result. Each change of a result is a method here.
@@ -53,6 +54,22 @@ public record Semantics(int version) {
     /// engine.
     public boolean namesScripts() {
         return version >= ClusterVersion.V4;
+    }
+
+    /// Whether values and replies may exceed the small [Limits]. An entry whose reply does is
+    /// rolled back, and runs again as a transaction.
+    public boolean hasLargeValues() {
+        return version >= ClusterVersion.V4;
+    }
+
+    /// Longest reply, in bytes.
+    public long replyBytesMax() {
+        return hasLargeValues() ? Limits.ANSWER_BYTES_MAX : Limits.SMALL_ANSWER_BYTES_MAX;
+    }
+
+    /// Longest reply of a script, in bytes.
+    public long scriptReplyBytesMax() {
+        return hasLargeValues() ? Limits.ANSWER_BYTES_MAX : Limits.SMALL_VALUE_BYTES_MAX;
     }
 
     /// The number of elements that a command with a count handles at most.

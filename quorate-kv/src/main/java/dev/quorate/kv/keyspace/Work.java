@@ -1,6 +1,7 @@
 package dev.quorate.kv.keyspace;
 
 import dev.quorate.kv.script.LuaInterpreter;
+import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import java.util.HashMap;
@@ -15,6 +16,10 @@ public final class Work {
     /// Steps of an entry, and of a script that only reads.
     public static final long STEPS_MAX = LuaInterpreter.STEPS_MAX;
 
+    /// Steps of a large request, which holds up no group while it runs: a million arguments need
+    /// them.
+    public static final long LARGE_STEPS_MAX = 10 * STEPS_MAX;
+
     /// For starting a script.
     public static final long SCRIPT = 100;
 
@@ -28,7 +33,12 @@ public final class Work {
     private static final int STEP_BYTES = 64;
 
     /// Largest size of what an entry has written before its last command.
-    private static final long KEPT_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+    public static final long KEPT_BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
+
+    /// The same for a large request: what a transaction can commit.
+    public static final long LARGE_KEPT_BYTES_MAX = TransactionLimits.DEFAULT.writeBytesMax();
+
+    private boolean isLarge;
 
     private long left = Long.MAX_VALUE;
 
@@ -46,6 +56,7 @@ public final class Work {
 
     /// Begins an entry or a query.
     public void begin(long steps) {
+        isLarge = false;
         left = steps;
         doubtfulSteps = 0;
         earlierBytes += keptBytes;
@@ -53,9 +64,20 @@ public final class Work {
         rows = rows.isEmpty() ? rows : new HashMap<>();
     }
 
+    /// Begins a request for which its node has reserved memory beyond the small [Limits].
+    public void beginLarge() {
+        begin(LARGE_STEPS_MAX);
+        isLarge = true;
+    }
+
+    /// Whether the request began with [#beginLarge].
+    public boolean isLarge() {
+        return isLarge;
+    }
+
     /// Whether a limit applies; queries of clients have none.
     public boolean isLimited() {
-        return left <= STEPS_MAX;
+        return left <= LARGE_STEPS_MAX;
     }
 
     /// Steps that are left, at least 0.
@@ -134,10 +156,11 @@ public final class Work {
     ///
     /// @throws LimitExceeded if no steps are left, or too much was written
     public void check() {
-        if (keptBytes > KEPT_BYTES_MAX) {
+        long keptBytesMax = isLarge ? LARGE_KEPT_BYTES_MAX : KEPT_BYTES_MAX;
+        if (keptBytes > keptBytesMax) {
             throw new LimitExceeded(
                     "ERR a transaction or script can write at most "
-                            + KEPT_BYTES_MAX
+                            + keptBytesMax
                             + " bytes: divide it into smaller ones");
         }
         if (left < 0) {

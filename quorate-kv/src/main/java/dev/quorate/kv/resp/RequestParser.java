@@ -22,6 +22,10 @@ public final class RequestParser {
     private static final int LENGTH_LINE_BYTES_MAX = 32;
     private static final int NO_BULK = -1;
 
+    /// Longer bulk strings, and more arguments, are not worth discarding: no Redis client sends
+    /// them.
+    private static final int LENGTH_MAX = 512 << 20;
+
     private final int argumentsMax;
     private final int requestBytesMax;
 
@@ -29,6 +33,7 @@ public final class RequestParser {
     private int missing;
     private int bulkLength = NO_BULK;
     private int requestBytes;
+    private boolean isSkipping;
 
     /// Creates a parser for one connection.
     ///
@@ -41,8 +46,10 @@ public final class RequestParser {
 
     /// The next request, or null if more bytes are needed. The caller must ignore an empty request.
     ///
-    /// @throws ProtocolException if the bytes are not a valid request, or exceed the limits
-    public @Nullable List<Bytes> next(ByteBuf in) throws ProtocolException {
+    /// @throws ProtocolException if the bytes are not a valid request
+    /// @throws RequestTooLarge as soon as a length exceeds the limits; later calls skip that
+    ///   request
+    public @Nullable List<Bytes> next(ByteBuf in) throws ProtocolException, RequestTooLarge {
         if (missing == 0) {
             if (!in.isReadable()) {
                 return null;
@@ -59,6 +66,9 @@ public final class RequestParser {
             if (missing == 0) {
                 return List.of();
             }
+            if (missing > argumentsMax) {
+                throw skip(argumentsMax, "arguments");
+            }
         }
         while (missing > 0) {
             if (!bulk(in)) {
@@ -68,7 +78,25 @@ public final class RequestParser {
         List<Bytes> request = arguments;
         arguments = new ArrayList<>();
         requestBytes = 0;
+        isSkipping = false;
         return request;
+    }
+
+    private RequestTooLarge skip(int limit, String unit) {
+        isSkipping = true;
+        arguments = new ArrayList<>();
+        requestBytes = 0;
+        return new RequestTooLarge(limit, unit);
+    }
+
+    /// Whether the rest of a request is being discarded.
+    public boolean isSkipping() {
+        return isSkipping;
+    }
+
+    /// The number of arguments that the incomplete request will have.
+    public int announcedArguments() {
+        return isSkipping ? 0 : arguments.size() + missing;
     }
 
     /// Bytes of the incomplete request that were parsed already.
@@ -83,14 +111,14 @@ public final class RequestParser {
 
     private int argumentCount(byte[] line) throws ProtocolException {
         OptionalLong count = number(line);
-        if (count.isEmpty() || count.getAsLong() > argumentsMax) {
+        if (count.isEmpty() || count.getAsLong() > LENGTH_MAX) {
             throw new ProtocolException("invalid multibulk length");
         }
         return (int) Math.max(0, count.getAsLong());
     }
 
     /// Parses one argument, if it has arrived completely.
-    private boolean bulk(ByteBuf in) throws ProtocolException {
+    private boolean bulk(ByteBuf in) throws ProtocolException, RequestTooLarge {
         if (bulkLength == NO_BULK) {
             if (in.isReadable() && in.getByte(in.readerIndex()) != '$') {
                 char found = (char) (in.getByte(in.readerIndex()) & 0xff);
@@ -101,18 +129,26 @@ public final class RequestParser {
                 return false;
             }
             OptionalLong length = number(line);
-            if (length.isEmpty()
-                    || length.getAsLong() < 0
-                    || length.getAsLong() > requestBytesMax - requestBytes) {
+            if (length.isEmpty() || length.getAsLong() < 0 || length.getAsLong() > LENGTH_MAX) {
                 throw new ProtocolException("invalid bulk length");
             }
             bulkLength = (int) length.getAsLong();
-            requestBytes += bulkLength;
+            if (!isSkipping && bulkLength > requestBytesMax - requestBytes) {
+                throw skip(requestBytesMax, "bytes");
+            }
+            requestBytes += isSkipping ? 0 : bulkLength;
+        }
+        if (isSkipping) {
+            int skipped = Math.min(bulkLength, in.readableBytes());
+            in.skipBytes(skipped);
+            bulkLength -= skipped;
         }
         if (in.readableBytes() < bulkLength + 2) {
             return false;
         }
-        arguments.add(Bytes.wrap(ByteBufUtil.getBytes(in, in.readerIndex(), bulkLength, true)));
+        if (!isSkipping) {
+            arguments.add(Bytes.wrap(ByteBufUtil.getBytes(in, in.readerIndex(), bulkLength, true)));
+        }
         // Redis skips these two bytes without checking them, too
         in.skipBytes(bulkLength + 2);
         bulkLength = NO_BULK;

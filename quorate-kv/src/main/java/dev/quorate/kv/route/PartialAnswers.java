@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// arrived or are under way. Owned by the connection's event loop.
 public final class PartialAnswers {
     /// Most memory for the answers to all parts, in bytes.
-    private static final long BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+    private static final long BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
 
     private static final Reply TOO_LARGE =
             new Reply.Failure("ERR reply exceeds " + BYTES_MAX + " bytes");
@@ -87,6 +87,11 @@ public final class PartialAnswers {
         }
     }
 
+    /// Whether there are several parts.
+    public boolean isDivided() {
+        return replies.size() > 1;
+    }
+
     /// Sets the final answer of a part.
     public void answered(int part, Reply answer) {
         bytes += Reply.sizeBytes(answer);
@@ -108,7 +113,7 @@ public final class PartialAnswers {
                         .map(Reply.AnyError.class::cast)
                         .toList();
         if (failures.isEmpty()) {
-            return bytes > BYTES_MAX ? TOO_LARGE : plan.join().apply(replies);
+            return bytes > BYTES_MAX && isDivided() ? TOO_LARGE : plan.join().apply(replies);
         }
         boolean writes = plan.parts().getFirst() instanceof Plan.Write;
         if (!writes || failures.size() == replies.size()) {

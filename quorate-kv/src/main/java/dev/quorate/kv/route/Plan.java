@@ -4,7 +4,6 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.SlotRequest;
@@ -92,9 +91,9 @@ public sealed interface Plan {
         return isLocal ? of(slot, step) : new Across(request);
     }
 
-    /// Upper bound of the answer's size, in bytes.
+    /// Upper bound of the answer's size, in bytes, unless it is [Reply.TooLarge].
     ///
-    /// @param valueBytesMax size of the largest allowed value
+    /// @param valueBytesMax size of the largest value in a small answer
     default long answerBytesMax(long valueBytesMax) {
         long number = 64;
         return switch (this) {
@@ -113,37 +112,39 @@ public sealed interface Plan {
                 for (KvWrite.Step step : transaction.steps()) {
                     bytes += of(slot, step).answerBytesMax(valueBytesMax);
                 }
-                yield Math.min(Limits.ANSWER_BYTES_MAX, bytes);
+                yield Math.min(Limits.SMALL_ANSWER_BYTES_MAX, bytes);
             }
             case Write(_, KvWrite.RunScript _), Read(_, KvQuery.RunScript _) ->
-                    ScriptCall.ANSWER_BYTES_MAX;
+                    Limits.SMALL_VALUE_BYTES_MAX;
             case Write(_, KvWrite.Call(DataCall call)) -> answerBytesMax(call, valueBytesMax);
             case Read(_, KvQuery.Call(DataCall call)) -> answerBytesMax(call, valueBytesMax);
             case Write _ -> number;
             case Read(_, KvQuery.Get _), Read(_, KvQuery.Range _) -> valueBytesMax;
             case Read(_, KvQuery.GetMany(var keys)) ->
-                    Math.min(Limits.ANSWER_BYTES_MAX, keys.size() * valueBytesMax);
+                    Math.min(Limits.SMALL_ANSWER_BYTES_MAX, keys.size() * valueBytesMax);
             case Read(_, KvQuery.Fields fields) ->
                     switch (fields.form()) {
                         case VALUE -> valueBytesMax;
                         case VALUES ->
                                 Math.min(
-                                        Limits.ANSWER_BYTES_MAX,
+                                        Limits.SMALL_ANSWER_BYTES_MAX,
                                         fields.names().size() * valueBytesMax);
                         case EXISTS, LENGTH -> number;
                     };
             // a page ends when it is larger than 1 MiB
             case Read(_, KvQuery.HashPage _) ->
-                    Math.min(Limits.ANSWER_BYTES_MAX, 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax);
+                    Math.min(
+                            Limits.SMALL_ANSWER_BYTES_MAX,
+                            2 * ScanStep.KEY_BYTES_MAX + valueBytesMax);
             case Read(_, KvQuery.Hash(_, var form)) ->
-                    form == KvQuery.HashForm.COUNT ? number : Limits.ANSWER_BYTES_MAX;
+                    form == KvQuery.HashForm.COUNT ? number : Limits.SMALL_ANSWER_BYTES_MAX;
             case Read _ -> number;
             case Split(List<OnShard> parts, _) -> {
                 long bytes = 0;
                 for (OnShard part : parts) {
                     bytes += part.answerBytesMax(valueBytesMax);
                 }
-                yield Math.min(Limits.ANSWER_BYTES_MAX, bytes);
+                yield Math.min(Limits.SMALL_ANSWER_BYTES_MAX, bytes);
             }
         };
     }
@@ -153,9 +154,9 @@ public sealed interface Plan {
         return switch (DataRequests.specOf(call).dispatch().reply()) {
             case NUMBERS -> 64L * call.words().size();
             case ONE_VALUE -> valueBytesMax;
-            case ONE_OR_COUNT -> hasCount ? Limits.ANSWER_BYTES_MAX : valueBytesMax;
+            case ONE_OR_COUNT -> hasCount ? Limits.SMALL_ANSWER_BYTES_MAX : valueBytesMax;
             case PAGE -> 2 * ScanStep.KEY_BYTES_MAX + valueBytesMax;
-            case MANY_VALUES -> Limits.ANSWER_BYTES_MAX;
+            case MANY_VALUES -> Limits.SMALL_ANSWER_BYTES_MAX;
         };
     }
 }

@@ -111,14 +111,65 @@ public final class ShardRoute {
         return scripts;
     }
 
-    /// Executes a command on the leaders. The future never fails.
+    /// Whether requests and replies may exceed the small [Limits].
+    public boolean hasLargeRequests() {
+        return transactions != null && cluster.version() >= ClusterVersion.V4;
+    }
+
+    /// Executes a command of any size on the leaders. The future never fails.
     public CompletableFuture<Reply> execute(Plan.OnShard plan) {
-        return switch (plan) {
-            case Plan.Write(int slot, KvWrite write) -> write(slot, write);
-            case Plan.Read(int slot, KvQuery query) -> read(slot, query, /* allowReplica= */ false);
-            case Plan.Across(SlotRequest request) ->
-                    transact(List.of(request), List::getFirst, () -> {});
-        };
+        return orLarge(
+                switch (plan) {
+                    case Plan.Write(int slot, KvWrite write) ->
+                            write(slot, write, _ -> {}, () -> {});
+                    case Plan.Read(int slot, KvQuery query) ->
+                            readSmall(slot, query, /* allowReplica= */ false);
+                    case Plan.Across(SlotRequest request) ->
+                            transact(List.of(request), List::getFirst, () -> {});
+                },
+                plan,
+                /* allowReplica= */ false);
+    }
+
+    private CompletableFuture<Reply> orLarge(
+            CompletableFuture<Reply> small, Plan.OnShard plan, boolean allowReplica) {
+        return GivingUp.on(
+                small,
+                small.thenCompose(reply ->
+                        reply instanceof Reply.TooLarge && hasLargeRequests()
+                                ? executeLarge(plan, allowReplica, () -> {})
+                                : small));
+    }
+
+    /// Executes a command that is not small, or whose reply is not, if [#hasLargeRequests]. The
+    /// future never fails.
+    ///
+    /// @param published as in [#transact]
+    public CompletableFuture<Reply> executeLarge(
+            Plan.OnShard plan, boolean allowReplica, Runnable published) {
+        if (plan instanceof Plan.Read(int slot, KvQuery query)) {
+            Bytes encoded = QueryCodec.encode(query);
+            if (encoded.length() <= Limits.COMMAND_BYTES_MAX) {
+                return read(slot, encoded, allowReplica, deadline);
+            }
+        }
+        boolean isAnywhere = plan instanceof Plan.Write(_, KvWrite write) && isMessage(write);
+        Reply redirection = isAnywhere ? null : redirection(plan.slot());
+        if (redirection != null) {
+            return CompletableFuture.completedFuture(redirection);
+        }
+        if (redirects && StepKeys.hasPatterns(plan.step())) {
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure("ERR BY and GET options of SORT need the port redis.plain"));
+        }
+        SlotRequest request =
+                plan instanceof Plan.Across(SlotRequest across)
+                        ? across
+                        : SlotRequest.of(plan.slot(), plan.step());
+        return replyOf(
+                List.of(request),
+                Objects.requireNonNull(transactions).runLarge(request, published),
+                List::getFirst);
     }
 
     /// Executes requests as one transaction. The future never fails.
@@ -132,7 +183,13 @@ public final class ShardRoute {
                     new Reply.Failure(
                             "CROSSSLOT keys in several slots need a server that runs in a node"));
         }
-        CompletableFuture<List<Reply>> run = transactions.run(requests, published);
+        return replyOf(requests, transactions.run(requests, published), join);
+    }
+
+    private CompletableFuture<Reply> replyOf(
+            List<SlotRequest> requests,
+            CompletableFuture<List<Reply>> run,
+            Function<List<Reply>, Reply> join) {
         return GivingUp.on(
                 run,
                 run.handle((replies, failure) ->
@@ -156,12 +213,12 @@ public final class ShardRoute {
         return cluster.scheduler();
     }
 
-    /// Replicates a write. The future never fails.
+    /// Replicates a write of any size. The future never fails.
     public CompletableFuture<Reply> write(int slot, KvWrite write) {
-        return write(slot, write, _ -> {}, () -> {});
+        return execute(new Plan.Write(slot, write));
     }
 
-    /// Sends a write to the group of its slot.
+    /// Sends a write to the group of its slot. The reply may be [Reply.TooLarge].
     ///
     /// @param times receives where the time went, if that was more than a millisecond
     /// @param published runs before the reply if the entry has published, from cluster version 4 on
@@ -181,9 +238,7 @@ public final class ShardRoute {
             int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
         Bytes command = WriteCodec.encode(write, cluster.version());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
-            return CompletableFuture.completedFuture(
-                    new Reply.Failure(
-                            "ERR command exceeds " + Limits.COMMAND_BYTES_MAX + " bytes"));
+            return CompletableFuture.completedFuture(tooLarge(command));
         }
         VShardId vshard = KeySlot.vshardOfSlot(slot);
         ClusterView view = cluster.view();
@@ -205,6 +260,12 @@ public final class ShardRoute {
                 });
     }
 
+    private Reply tooLarge(Bytes request) {
+        return hasLargeRequests()
+                ? new Reply.TooLarge(request.length())
+                : new Reply.Failure("ERR command exceeds " + Limits.COMMAND_BYTES_MAX + " bytes");
+    }
+
     /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.
     public static boolean isMessage(KvWrite write) {
         KvWrite first =
@@ -221,18 +282,34 @@ public final class ShardRoute {
     ///
     /// @param allowReplica whether a replica on this node may answer if it is not the leader
     public CompletableFuture<Reply> read(int slot, KvQuery query, boolean allowReplica) {
+        return orLarge(
+                readSmall(slot, query, allowReplica), new Plan.Read(slot, query), allowReplica);
+    }
+
+    /// Like [#read(int, KvQuery, boolean)], but the reply may be [Reply.TooLarge].
+    public CompletableFuture<Reply> readSmall(int slot, KvQuery query, boolean allowReplica) {
+        Bytes encoded =
+                hasLargeRequests() ? QueryCodec.encodeSmall(query) : QueryCodec.encode(query);
+        return encoded.length() > Limits.COMMAND_BYTES_MAX
+                ? CompletableFuture.completedFuture(tooLarge(encoded))
+                : read(slot, encoded, allowReplica, FORWARDED_READ);
+    }
+
+    /// @param forwarded time for one attempt on another node
+    private CompletableFuture<Reply> read(
+            int slot, Bytes query, boolean allowReplica, Duration forwarded) {
         VShardId vshard = KeySlot.vshardOfSlot(slot);
         ClusterView view = cluster.view();
         if (allowReplica && replicates(view, vshard)) {
-            return ask(slot, query, readOnly, Reach.HERE);
+            return ask(slot, query, readOnly, Reach.HERE, deadline);
         }
         if (allowReplica && isReplica) {
             // a replica of one master may lack some of its groups
-            return ask(slot, query, reads, Reach.FORWARD);
+            return askLeader(slot, query, Reach.FORWARD, forwarded);
         }
         Reply redirection = redirection(slot, view);
         return redirection == null
-                ? ask(slot, query, reads, reach(view, vshard))
+                ? askLeader(slot, query, reach(view, vshard), forwarded)
                 : CompletableFuture.completedFuture(redirection);
     }
 
@@ -263,7 +340,7 @@ public final class ShardRoute {
         return redirection == null
                 ? ask(
                         slot,
-                        query,
+                        QueryCodec.encode(query),
                         ReadLevel.LINEARIZABLE,
                         reach(view, KeySlot.vshardOfSlot(slot)),
                         time)
@@ -286,16 +363,16 @@ public final class ShardRoute {
         }
     }
 
-    private CompletableFuture<Reply> ask(int slot, KvQuery query, ReadLevel level, Reach reach) {
-        boolean isShort = reach == Reach.FORWARD && deadline.compareTo(FORWARDED_READ) > 0;
-        return ask(slot, query, level, reach, isShort ? FORWARDED_READ : deadline);
+    private CompletableFuture<Reply> askLeader(
+            int slot, Bytes query, Reach reach, Duration forwarded) {
+        boolean isShort = reach == Reach.FORWARD && deadline.compareTo(forwarded) > 0;
+        return ask(slot, query, reads, reach, isShort ? forwarded : deadline);
     }
 
     private CompletableFuture<Reply> ask(
-            int slot, KvQuery query, ReadLevel level, Reach reach, Duration time) {
+            int slot, Bytes query, ReadLevel level, Reach reach, Duration time) {
         CompletableFuture<Outcome> asked =
-                shards.ask(
-                        KeySlot.vshardOfSlot(slot), QueryCodec.encode(query), level, time, reach);
+                shards.ask(KeySlot.vshardOfSlot(slot), query, level, time, reach);
         return GivingUp.on(
                 asked,
                 asked.handle((outcome, failure) ->

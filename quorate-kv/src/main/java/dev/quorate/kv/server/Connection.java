@@ -3,6 +3,7 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.client.ClientMemory;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.LargeReservation;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.Reply;
@@ -11,6 +12,7 @@ import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.node.Scheduler;
+import dev.quorate.types.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -21,6 +23,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -84,18 +87,25 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.scheduler = dispatcher.route().scheduler();
         this.liveCounters = dispatcher.liveCounters();
         this.session = session;
-        this.commands = new ShardCommands(dispatcher, completions::add);
+        this.commands = new ShardCommands(dispatcher, completions::add, this::newReservation);
         this.memory = dispatcher.memory();
         this.messages = new MessageWriter(session, memory);
-        this.guessBytes = dispatcher.options().valueBytesMax();
+        this.guessBytes = dispatcher.options().smallValueBytesMax();
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        intake = new RequestIntake(dispatcher, session, ctx.executor(), () -> advance(ctx));
+        intake =
+                new RequestIntake(
+                        dispatcher, session, ctx.executor(), () -> advance(ctx), pending::isEmpty);
         stallWatch = new StallWatch(ctx.channel(), dispatcher, intake);
         session.subscriber().onMessage(() -> completions.add(() -> {}));
+    }
+
+    private LargeReservation newReservation() {
+        return new LargeReservation(
+                dispatcher.clients().largeMemory(), Objects.requireNonNull(context).executor());
     }
 
     @Override
@@ -166,7 +176,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (ended) {
             return;
         }
-
+        if (!pending.isEmpty() && ctx.channel().isWritable()) {
+            pending.getFirst().isFirstNow();
+        }
         if (!inputEnded) {
             ctx.channel().config().setAutoRead(mayTake());
         } else if (exclusiveRuns || (pending.isEmpty() && mayTake())) {
@@ -185,7 +197,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && intake != null
                 && !intake.isReserving()
                 && pending.size() < options.inFlightMax()
-                && pendingBytes < 2L * options.requestBytesMax()
+                && pendingBytes
+                        < 2L * Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
                 && pending.size() < Math.max(1, WINDOW_BYTES / guessBytes)
                 && context != null
                 && context.channel().isWritable();
@@ -224,6 +237,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         request.request(),
                         request.requestBytes(),
                         request.heldBytes());
+        if (request.large() != null) {
+            slot.large(request.large());
+        }
         pending.add(slot);
         pendingBytes += request.requestBytes();
         switch (request.plan()) {
@@ -265,10 +281,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
             ByteBuf out = ctx.alloc().buffer();
             boolean isLast = false;
             long heldBytes = 0;
+            List<LargeReservation> large = new ArrayList<>(0);
             while (ready() && out.readableBytes() < WRITE_BYTES) {
                 PendingAnswer slot = pending.remove();
                 pendingBytes -= slot.requestBytes();
                 heldBytes += slot.heldBytes();
+                if (slot.large() != null) {
+                    large.add(slot.large());
+                }
                 Reply reply = Objects.requireNonNull(slot.reply());
                 liveCounters.answered(reply);
                 if (!slot.command().isEmpty()) {
@@ -291,7 +311,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             liveCounters.bytesOut.add(out.readableBytes());
             ChannelFuture written = isLast ? ctx.writeAndFlush(out) : ctx.write(out);
             long releasedBytes = heldBytes;
-            written.addListener(_ -> memory.release(releasedBytes));
+            written.addListener(_ -> {
+                memory.release(releasedBytes);
+                large.forEach(LargeReservation::release);
+            });
             if (isLast) {
                 written.addListener(ChannelFutureListener.CLOSE);
                 end();

@@ -3,9 +3,12 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.client.ClientMemory;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.LargeReservation;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
+import dev.quorate.kv.resp.RequestTooLarge;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
@@ -16,6 +19,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the requests of one connection. Before a request is executed, memory is reserved for it
@@ -29,6 +33,7 @@ final class RequestIntake {
     private final ClientMemory memory;
     private final Executor loop;
     private final Runnable wake;
+    private final BooleanSupplier isIdle;
     private final RequestParser parser;
     private final LoginGate gate;
     private ByteBuf received = Unpooled.EMPTY_BUFFER;
@@ -40,22 +45,41 @@ final class RequestIntake {
     /// A parsed request that waits for memory.
     private @Nullable Planned next;
 
+    /// The size of `next`, or of the transaction that it executes.
+    private RequestSize nextSize = RequestSize.NONE;
+
     /// Memory reserved for the request that is being received, or for `next`.
     private long reservedBytes;
 
+    /// The memory of a large request that is being received, or of `next`.
+    private @Nullable LargeReservation large;
+
     private boolean reserving;
+    private boolean isBehindOthers;
     private boolean ended;
 
     /// A parsed request.
     ///
     /// @param request its arguments
     /// @param heldBytes memory reserved for its arguments and the largest possible answer
-    record Planned(Plan plan, List<Bytes> request, long requestBytes, long heldBytes) {}
+    /// @param large in place of that for a large request
+    record Planned(
+            Plan plan,
+            List<Bytes> request,
+            long requestBytes,
+            long heldBytes,
+            @Nullable LargeReservation large) {}
 
     /// @param loop runs tasks on the connection's event loop
     /// @param wake runs there when delayed reservations are granted
+    /// @param isIdle whether all earlier requests are answered
     RequestIntake(
-            CommandDispatcher dispatcher, ClientSession session, Executor loop, Runnable wake) {
+            CommandDispatcher dispatcher,
+            ClientSession session,
+            Executor loop,
+            Runnable wake,
+            BooleanSupplier isIdle) {
+        this.isIdle = isIdle;
         this.dispatcher = dispatcher;
         this.session = session;
         this.memory = dispatcher.memory();
@@ -92,9 +116,14 @@ final class RequestIntake {
             next = plan();
         }
         Planned ready = next;
-        if (ready == null || !reserve(ready.heldBytes())) {
+        if (ready == null
+                || !(ready.large() == null ? reserve(ready.heldBytes()) : reserveLarge(nextSize))) {
             return null;
         }
+        if (large != null) {
+            large.shrink(nextSize.memoryBytes());
+        }
+        large = null;
         next = null;
         memory.release(reservedBytes - ready.heldBytes());
         reservedBytes = 0;
@@ -102,14 +131,35 @@ final class RequestIntake {
     }
 
     private @Nullable Planned plan() throws ProtocolException {
+        try {
+            return planNext();
+        } catch (RequestTooLarge refused) {
+            releaseLarge();
+            session.begin();
+            return new Planned(
+                    dispatcher.refusal(session, String.valueOf(refused.getMessage())),
+                    List.of(),
+                    0,
+                    0,
+                    null);
+        }
+    }
+
+    private @Nullable Planned planNext() throws ProtocolException, RequestTooLarge {
         KvServerOptions options = dispatcher.options();
         List<Bytes> request = held == null ? parser.next(received) : held;
         while (request != null && request.isEmpty()) {
             request = parser.next(received);
         }
         if (request == null) {
-            if (parser.takenBytes() + received.readableBytes() > UNRESERVED_BYTES) {
-                reserve((long) options.requestBytesMax() + options.valueBytesMax());
+            if (new RequestSize(parser.takenBytes(), parser.announcedArguments()).isLarge()) {
+                reserveLarge(
+                        new RequestSize(options.requestBytesMax(), parser.announcedArguments()));
+            } else if (parser.takenBytes() + received.readableBytes() > UNRESERVED_BYTES
+                    && !parser.isSkipping()) {
+                reserve(
+                        (long) Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
+                                + options.smallValueBytesMax());
             }
             return null;
         }
@@ -118,16 +168,38 @@ final class RequestIntake {
         if (held != null) {
             return null;
         }
-        long bytes = 0;
-        for (Bytes argument : request) {
-            bytes += argument.length();
-        }
+        RequestSize size = RequestSize.of(request);
         Plan plan =
                 verdict == LoginGate.Verdict.PASS
                         ? dispatcher.plan(session, request)
                         : gate.refusal(request);
-        long heldBytes = bytes + plan.answerBytesMax(options.valueBytesMax());
-        return new Planned(plan, request, bytes, heldBytes);
+        nextSize = size.plus(session.transaction().takeExecuted());
+        if (nextSize.isLarge()) {
+            return new Planned(plan, request, size.bytes(), 0, largeReservation());
+        }
+        long heldBytes = size.bytes() + plan.answerBytesMax(options.smallValueBytesMax());
+        return new Planned(plan, request, size.bytes(), heldBytes, null);
+    }
+
+    private LargeReservation largeReservation() {
+        if (large == null) {
+            large = new LargeReservation(dispatcher.clients().largeMemory(), loop);
+        }
+        return large;
+    }
+
+    /// Earlier requests may need such memory for their replies, so they go first.
+    private boolean reserveLarge(RequestSize size) {
+        LargeReservation wanted = largeReservation();
+        isBehindOthers = !isIdle.getAsBoolean();
+        return !isBehindOthers && wanted.reserve(size.memoryBytes(), wake);
+    }
+
+    private void releaseLarge() {
+        if (large != null) {
+            large.release();
+            large = null;
+        }
     }
 
     /// Raises `reservedBytes` to at least `bytes`, now or later.
@@ -168,12 +240,17 @@ final class RequestIntake {
 
     /// Whether a request waits for memory or at the gate; nothing should be read meanwhile.
     boolean isReserving() {
-        return reserving || gate.isWaiting();
+        return reserving || gate.isWaiting() || waitsForLarge();
+    }
+
+    /// Whether a large request waits for earlier ones, or for its memory.
+    boolean waitsForLarge() {
+        return large != null && (isBehindOthers ? !isIdle.getAsBoolean() : !large.isGranted());
     }
 
     /// Whether memory is reserved for an incomplete request.
     boolean holdsUnfinished() {
-        return reservedBytes > 0;
+        return reservedBytes > 0 || large != null;
     }
 
     /// Total number of bytes received.
@@ -188,6 +265,7 @@ final class RequestIntake {
             received = Unpooled.EMPTY_BUFFER;
             memory.release(reservedBytes);
             reservedBytes = 0;
+            releaseLarge();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.LargeReservation;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
@@ -8,6 +9,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Destination;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.OrderedRequest;
 import dev.quorate.kv.route.PartialAnswers;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,7 @@ final class ShardCommands {
     private final CommandDispatcher dispatcher;
     private final ShardRoute route;
     private final Executor loop;
+    private final Supplier<LargeReservation> reservations;
     private final ShardOrder<Part> order = new ShardOrder<>(this::send);
     private boolean isRetryPlanned;
 
@@ -66,7 +70,9 @@ final class ShardCommands {
     private long retryNanos = RETRY_NANOS_MIN;
 
     /// @param loop runs a task on the event loop, and [#start] after it
-    ShardCommands(CommandDispatcher dispatcher, Executor loop) {
+    ShardCommands(
+            CommandDispatcher dispatcher, Executor loop, Supplier<LargeReservation> reservations) {
+        this.reservations = reservations;
         this.dispatcher = dispatcher;
         this.route = dispatcher.route();
         this.loop = loop;
@@ -85,6 +91,10 @@ final class ShardCommands {
                 route.spansSlots() && dispatcher.options().order() == CommandOrder.CONNECTION;
 
         private boolean wasRefused;
+
+        /// Size of a reply or request that was found too large; otherwise 0.
+        private long largeBytes;
+
         private Plan.OnShard plan;
         private final PendingAnswer request;
         private final boolean allowReplica;
@@ -129,6 +139,23 @@ final class ShardCommands {
         @Override
         public boolean isExclusive() {
             return isWrite || isOrdered;
+        }
+
+        /// Whether it is sent alone, with memory of its own.
+        private boolean isLarge() {
+            return largeBytes > 0 || request.large() != null;
+        }
+
+        /// Whether the command had no effect, and runs again as a large one.
+        private boolean becomesLarge(Reply reply) {
+            if (reply instanceof Reply.TooLarge(long bytes)
+                    && !isLarge()
+                    && route.hasLargeRequests()
+                    && (answers == null || !answers.isDivided())) {
+                largeBytes = bytes;
+                return true;
+            }
+            return false;
         }
 
         private OrderedRequest.Waiting waiting() {
@@ -227,7 +254,7 @@ final class ShardCommands {
                         route.write(slot, write, request, published);
                 case Plan.Across(SlotRequest across) ->
                         route.transact(List.of(across), List::getFirst, published);
-                case Plan.Read(int slot, var query) -> route.read(slot, query, allowReplica);
+                case Plan.Read(int slot, var query) -> route.readSmall(slot, query, allowReplica);
             };
         }
 
@@ -272,7 +299,8 @@ final class ShardCommands {
 
     /// Queues a request for several vShards.
     void add(Plan.Split split, PendingAnswer request, boolean allowReplica) {
-        PartialAnswers answers = new PartialAnswers(split, dispatcher.options().valueBytesMax());
+        PartialAnswers answers =
+                new PartialAnswers(split, dispatcher.options().smallValueBytesMax());
         for (int part = 0; part < split.parts().size(); part++) {
             order.enter(new Part(split.parts().get(part), request, allowReplica, answers, part));
         }
@@ -309,14 +337,51 @@ final class ShardCommands {
         }
     }
 
-    private int send(Iterator<Part> waiting, int most) {
-        Part first = waiting.next();
+    private int send(Iterator<Part> all, int most) {
+        Part first = all.next();
+        if (first.isLarge()) {
+            sendLarge(first);
+            return 1;
+        }
+        List<Part> small = new ArrayList<>(most - 1);
+        while (small.size() < most - 1 && all.hasNext()) {
+            Part next = all.next();
+            if (next.isLarge()) {
+                break;
+            }
+            small.add(next);
+        }
+        Iterator<Part> waiting = small.iterator();
         if (first.isOrdered) {
             return sendInOrder(first, waiting, most);
         }
         return first.transaction() != null && first.isWrite
                 ? sendTransactions(first, waiting, most, Part::transaction)
                 : sendDirectly(first, waiting, most);
+    }
+
+    /// Sends a large command when all earlier ones are answered, and its memory is reserved.
+    private void sendLarge(Part part) {
+        Request request = new Request();
+        request.parts.add(part);
+        Runnable send =
+                () ->
+                        await(
+                                request,
+                                route.executeLarge(
+                                        part.plan, part.allowReplica, request::published),
+                                List::of);
+        if (part.request.large() != null) {
+            send.run();
+            return;
+        }
+        part.request.whenFirst(() -> {
+            LargeReservation memory = reservations.get();
+            part.request.large(memory);
+            if (memory.reserve(new RequestSize(part.largeBytes, 1).memoryBytes(), send)) {
+                send.run();
+            }
+        });
     }
 
     private int sendInOrder(Part first, Iterator<Part> waiting, int most) {
@@ -461,6 +526,9 @@ final class ShardCommands {
             int replied = 0;
             for (Reply own : split.apply(reply)) {
                 Part part = parts.get(replied);
+                if (part.becomesLarge(own)) {
+                    break;
+                }
                 Reply counted =
                         receivers.isEmpty()
                                 ? own
@@ -475,7 +543,7 @@ final class ShardCommands {
             order.done(parts, replied);
         }
         Part first = parts.getFirst();
-        if (first.answers != null && !first.isWrite) {
+        if (first.answers != null && !first.isWrite && first.request.large() == null) {
             first.answers.ended(first.number);
         }
     }

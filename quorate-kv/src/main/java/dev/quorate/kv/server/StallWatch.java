@@ -16,6 +16,7 @@ final class StallWatch {
 
     private final Channel channel;
     private final ClientMemory memory;
+    private final ClientMemory largeMemory;
     private final RequestIntake intake;
     private final Future<?> checks;
     private long seen;
@@ -23,6 +24,7 @@ final class StallWatch {
     StallWatch(Channel channel, CommandDispatcher dispatcher, RequestIntake intake) {
         this.channel = channel;
         this.memory = dispatcher.memory();
+        this.largeMemory = dispatcher.clients().largeMemory();
         this.intake = intake;
         long millis = dispatcher.options().stall().toMillis();
         checks =
@@ -35,9 +37,10 @@ final class StallWatch {
         long unsentBytes = out == null ? 0 : out.totalPendingWriteBytes() - out.currentProgress();
         long progress = intake.receivedBytes() - unsentBytes;
         // only while the client, not this node, causes the delay
-        boolean receives = channel.config().isAutoRead() || intake.isReserving();
+        boolean receives =
+                channel.config().isAutoRead() || (intake.isReserving() && !intake.waitsForLarge());
         boolean waitsForClient = unsentBytes > 0 || (intake.holdsUnfinished() && receives);
-        if (waitsForClient && progress == seen && memory.isShort()) {
+        if (waitsForClient && progress == seen && (memory.isShort() || largeMemory.isShort())) {
             LOG.warn(
                     "closing the connection of {}: it neither reads nor sends, and other clients"
                             + " wait for memory",

@@ -83,7 +83,7 @@ final class WriteBatch {
     }
 
     private static boolean isCheap(Plan.Write plan) {
-        return plan.answerBytesMax(Limits.VALUE_BYTES_MAX) <= CHEAP_REPLY_BYTES
+        return plan.answerBytesMax(Limits.SMALL_VALUE_BYTES_MAX) <= CHEAP_REPLY_BYTES
                 && !(plan.write() instanceof KvWrite.Transaction)
                 && (!(plan.write() instanceof KvWrite.Call(DataCall call))
                         || DataRequests.specOf(call).has(CommandFlag.FAST));

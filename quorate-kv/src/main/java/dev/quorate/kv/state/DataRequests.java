@@ -75,6 +75,7 @@ public final class DataRequests {
     /// channel.
     public DataCall call(CommandSpec spec, List<Bytes> request) throws RefusedException {
         checkValues(request);
+        checkMembers(spec, request);
         List<Bytes> keys = spec.keys(request);
         if (spec.access().channels() == ChannelUse.FIRST) {
             keys = request.subList(1, 2);
@@ -94,6 +95,23 @@ public final class DataRequests {
     public void checkValues(List<Bytes> request) throws RefusedException {
         if (request.stream().anyMatch(argument -> argument.length() > valueBytesMax)) {
             throw RefusedException.limit("ERR value exceeds " + valueBytesMax + " bytes");
+        }
+    }
+
+    /// A lower limit of values, which may be from an earlier release, applies to members, too.
+    private void checkMembers(CommandSpec spec, List<Bytes> request) throws RefusedException {
+        boolean hasMembers =
+                switch (spec.group()) {
+                    case SET, SORTED_SET, HASH -> true;
+                    case STREAM -> !spec.name().equals("xadd");
+                    default -> false;
+                };
+        if (hasMembers
+                && valueBytesMax > Limits.SMALL_REQUEST_BYTES_MAX
+                && request.stream()
+                        .anyMatch(argument -> argument.length() > Limits.MEMBER_BYTES_MAX)) {
+            throw RefusedException.limit(
+                    "ERR member or name exceeds " + Limits.MEMBER_BYTES_MAX + " bytes");
         }
     }
 

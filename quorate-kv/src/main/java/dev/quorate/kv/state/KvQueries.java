@@ -23,7 +23,6 @@ import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyCounting;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class KvQueries {
     private static final long NO_KEY = -2;
     private static final long NO_EXPIRY = -1;
-    private static final long ANSWER_BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+
     private static final long MICROS_PER_MILLI = 1_000;
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -135,8 +134,8 @@ final class KvQueries {
             Cell live = keys.live(key, logMicros);
             Cell cell = Cell.isNoString(live) ? null : live;
             bytes += cell == null ? 0 : cell.value().length();
-            if (bytes > ANSWER_BYTES_MAX) {
-                throw LimitExceeded.ofReply(ANSWER_BYTES_MAX);
+            if (bytes > keys.semantics().replyBytesMax()) {
+                throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
             }
             values.add(value(cell));
         }

@@ -303,6 +303,9 @@ public final class KvStateMachine implements TransactionalStateMachine {
             keys.follow(Semantics.LATEST);
             keys.work().begin(isScript ? Work.STEPS_MAX : Long.MAX_VALUE);
             reply = queries.answer(decoded, logMicros, context.nowMicros());
+            if (QueryCodec.isSmall(query) && !Reply.isSmall(reply, isScript)) {
+                reply = new Reply.TooLarge(Reply.sizeBytes(reply));
+            }
         } catch (LimitExceeded limit) {
             reply = limit.reply();
         } catch (MalformedBytes e) {

@@ -126,8 +126,8 @@ final class Scripts implements ScriptCommands {
         if (!semantics.namesScripts() && mayWrite) {
             ScriptReplay.ended(meter, script.text());
         }
-        if (Reply.sizeBytes(answer) > ScriptCall.ANSWER_BYTES_MAX) {
-            throw LimitExceeded.ofReply(ScriptCall.ANSWER_BYTES_MAX);
+        if (Reply.sizeBytes(answer) > semantics.scriptReplyBytesMax()) {
+            throw LimitExceeded.ofReply(semantics.scriptReplyBytesMax());
         }
         if (interpreter.end() != LuaInterpreter.End.USUAL
                 && answer instanceof Reply.Failure(String text)) {

@@ -14,17 +14,31 @@ public final class StepExecutor {
     private StepExecutor() {}
 
     /// Executes one request. At a limit it changes nothing.
-    public static Reply execute(Keyspace keys, Step step, long micros) {
-        boolean isLimited =
-                step instanceof Step.Change || step instanceof Step.Ask(KvQuery.RunScript _);
-        keys.work().begin(isLimited ? Work.STEPS_MAX : Long.MAX_VALUE);
+    ///
+    /// @param isLarge whether the node has reserved memory for a large request and reply
+    public static Reply execute(Keyspace keys, Step step, long micros, boolean isLarge) {
+        boolean isScript = step instanceof Step.Ask(KvQuery.RunScript _);
+        if (isLarge) {
+            keys.work().beginLarge();
+        } else {
+            keys.work()
+                    .begin(
+                            step instanceof Step.Change || isScript
+                                    ? Work.STEPS_MAX
+                                    : Long.MAX_VALUE);
+        }
         try {
             return switch (step) {
                 case Step.Change(KvWrite write) -> new Writes(keys).apply(write, micros);
-                case Step.Ask(KvQuery query) -> new KvQueries(keys).answer(query, micros, micros);
+                case Step.Ask(KvQuery query) -> {
+                    Reply reply = new KvQueries(keys).answer(query, micros, micros);
+                    yield isLarge || Reply.isSmall(reply, isScript)
+                            ? reply
+                            : new Reply.TooLarge(Reply.sizeBytes(reply));
+                }
             };
         } catch (LimitExceeded limit) {
-            return limit.reply();
+            return limit.isLargeReply() ? limit.ofWrite("") : limit.reply();
         }
     }
 }

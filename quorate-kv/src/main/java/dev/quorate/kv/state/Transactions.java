@@ -10,7 +10,6 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.Limits;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -51,10 +50,12 @@ final class Transactions {
             Reply answer = steps.execute(step);
             bytes += Reply.sizeBytes(answer);
             answers.add(
-                    bytes <= Limits.ANSWER_BYTES_MAX
+                    bytes <= keys.semantics().replyBytesMax()
                             ? answer
                             : keys.semantics()
-                                    .reply(LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX)));
+                                    .reply(
+                                            LimitExceeded.ofReply(
+                                                    keys.semantics().replyBytesMax())));
         }
         return new Reply.Sequence(answers);
     }

@@ -74,10 +74,30 @@ final class Writes {
         boolean mayEndLate =
                 write instanceof KvWrite.Call
                         || write instanceof KvWrite.RunScript
-                        || write instanceof KvWrite.Transaction;
+                        || write instanceof KvWrite.Transaction
+                        || (returnsValue(write) && keys.semantics().hasLargeValues());
         return mayEndLate
-                ? keys.atomically(() -> execute(write, stampMicros))
+                ? keys.atomically(() -> reserved(write, execute(write, stampMicros)))
                 : execute(write, stampMicros);
+    }
+
+    private static boolean returnsValue(KvWrite write) {
+        return switch (write) {
+            case KvWrite.Set set -> set.answer() == KvWrite.Answer.OLD;
+            case KvWrite.SetIf set -> set.answer() == KvWrite.Answer.OLD;
+            case GetAndDelete _, GetAndExpire _ -> true;
+            default -> false;
+        };
+    }
+
+    /// The reply, if the client's node has reserved memory for it.
+    private Reply reserved(KvWrite write, Reply reply) {
+        if (keys.semantics().hasLargeValues()
+                && !keys.work().isLarge()
+                && !Reply.isSmall(reply, !NamedScripts.callsOf(write).isEmpty())) {
+            throw LimitExceeded.ofLargeReply(Reply.sizeBytes(reply));
+        }
+        return reply;
     }
 
     /// A write that meets a limit after others have used a part of it is left for the next entry.
@@ -98,8 +118,9 @@ final class Writes {
             Bytes reply = ReplyCodec.encode(result);
             replies.add(new Reply.Bulk(reply));
             bytes += reply.length();
-            // later writes must not overtake a script that runs again as a transaction
+            // later writes must not overtake one that runs again as a transaction
             if (result instanceof Reply.OtherSlots
+                    || result instanceof Reply.TooLarge
                     || bytes > BATCH_REPLY_BYTES
                     || keys.work().left() < Work.STEPS_MAX / 2) {
                 break;

@@ -3,6 +3,7 @@ package dev.quorate.kv.transaction;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transfer.RowQuery;
@@ -13,6 +14,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -53,8 +55,15 @@ final class FetchedRows implements RowSource {
     /// Size of the long strings that the cache of the run has, too.
     private long pinnedBytes;
 
+    private boolean allowsLarge;
+
     FetchedRows(SlotAccess access) {
         this.access = access;
+    }
+
+    /// Sets whether the present request has memory for strings that are not small.
+    void allowLarge(boolean allows) {
+        allowsLarge = allows;
     }
 
     boolean has(Bytes key) {
@@ -92,7 +101,9 @@ final class FetchedRows implements RowSource {
         BytesReader in = new BytesReader(reply);
         RowReplies.Header header = RowReplies.Header.read(in);
         headers.put(query.key(), header);
-        if (header.missingBytes() > 0 && query.bytesMax() > 0) {
+        if (header.missingBytes() > 0
+                && header.missingBytes() <= Limits.SMALL_VALUE_BYTES_MAX
+                && query.bytesMax() > 0) {
             expected.add(query.key());
         }
         if (!header.row().isEmpty() && header.row().at(0) != Cell.STRING) {
@@ -181,6 +192,9 @@ final class FetchedRows implements RowSource {
         RowReplies.Header header = header(key);
         if (header.missingBytes() == 0) {
             return header.row().isEmpty() ? null : header.row();
+        }
+        if (!allowsLarge && header.missingBytes() > Limits.SMALL_VALUE_BYTES_MAX) {
+            throw LimitExceeded.ofLargeReply(header.missingBytes());
         }
         if (!longStrings.containsKey(key)) {
             fetchStrings(key);

@@ -55,7 +55,7 @@ public final class KeyTransactions {
     ///   as [TransactionRunner#run]
     public CompletableFuture<List<Reply>> run(List<SlotRequest> requests, Runnable published) {
         boolean isRead = requests.stream().map(SlotRequest::step).allMatch(StepKeys::isReadOnly);
-        var first = start(requests, isRead ? Mode.READ : Mode.SHARED);
+        var first = start(requests, isRead ? Mode.READ : Mode.SHARED, /* isLarge= */ false);
         CompletableFuture<List<Reply>> replies = GivingUp.on(first, new CompletableFuture<>());
         var _ =
                 first.whenComplete((results, failure) -> {
@@ -73,10 +73,20 @@ public final class KeyTransactions {
         return replies;
     }
 
+    /// Executes a request that is not small, or whose reply is not, for up to a minute.
+    ///
+    /// @param published as in [#run]
+    public CompletableFuture<List<Reply>> runLarge(SlotRequest request, Runnable published) {
+        List<SlotRequest> requests = List.of(request);
+        Mode mode = StepKeys.isReadOnly(request.step()) ? Mode.READ : Mode.ALONE;
+        var run = start(requests, mode, /* isLarge= */ true);
+        return GivingUp.on(run, run.thenApply(results -> repliesOf(requests, results, published)));
+    }
+
     private void runAlone(
             SlotRequest request, CompletableFuture<List<Reply>> replies, Runnable published) {
         var _ =
-                start(List.of(request), Mode.ALONE)
+                start(List.of(request), Mode.ALONE, /* isLarge= */ false)
                         .whenComplete((results, failure) -> {
                             if (failure == null) {
                                 replies.complete(repliesOf(List.of(request), results, published));
@@ -121,7 +131,7 @@ public final class KeyTransactions {
     }
 
     private CompletableFuture<List<StoreWorkspace.Result>> start(
-            List<SlotRequest> requests, Mode mode) {
+            List<SlotRequest> requests, Mode mode, boolean isLarge) {
         SlotSet slots = SlotSet.NONE;
         List<KeyRead> reads = new ArrayList<>();
         for (SlotRequest request : requests) {
@@ -143,7 +153,7 @@ public final class KeyTransactions {
                         workspace.allowStaging(stagedStamps);
                     }
                     workspace.fetch(reads);
-                    return execute(requests, mode, workspace);
+                    return execute(requests, mode, isLarge, workspace);
                 };
         return runner.run(
                 new TransactionJob<>(
@@ -153,11 +163,11 @@ public final class KeyTransactions {
                         firstReads,
                         WORKSPACE,
                         body,
-                        mode == Mode.ALONE ? STAGED : deadline));
+                        mode == Mode.ALONE || isLarge ? STAGED : deadline));
     }
 
     private List<StoreWorkspace.Result> execute(
-            List<SlotRequest> requests, Mode mode, StoreWorkspace workspace) {
+            List<SlotRequest> requests, Mode mode, boolean isLarge, StoreWorkspace workspace) {
         int home = requests.getFirst().slot();
         SlotAccess access = workspace.access();
         List<StoreWorkspace.Result> results = new ArrayList<>(requests.size());
@@ -168,13 +178,16 @@ public final class KeyTransactions {
                     mode == Mode.READ
                             ? Math.max(access.stampOf(home), scheduler.wallMicros())
                             : access.nextMicros();
-            StoreWorkspace.Result result = workspace.execute(request, home, micros);
+            StoreWorkspace.Result result = workspace.execute(request, home, micros, isLarge);
             if (result == null) {
                 break;
             }
             results.add(result);
             bytes += Reply.sizeBytes(result.reply());
-            if (bytes > REPLY_BYTES || workspace.isFull()) {
+            // later requests must not overtake one that runs again
+            if (bytes > REPLY_BYTES
+                    || workspace.isFull()
+                    || result.reply() instanceof Reply.TooLarge) {
                 break;
             }
         }

@@ -3,13 +3,16 @@ package dev.quorate.kv.transaction;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 /// Writes large collections ahead of the commit, as rows that no key refers to. The commit links
 /// them; without one they are left to the sweep.
@@ -20,9 +23,12 @@ final class StagedElements {
 
     private final SlotAccess access;
     private final AtomicInteger usedStamps;
+    private final BiConsumer<Bytes, Bytes> atCommit;
 
     /// @param usedStamps counts over all runs of the job, which may have the same locks
-    StagedElements(SlotAccess access, AtomicInteger usedStamps) {
+    /// @param atCommit takes the suffix and value of each row that is too large for one entry
+    StagedElements(SlotAccess access, AtomicInteger usedStamps, BiConsumer<Bytes, Bytes> atCommit) {
+        this.atCommit = atCommit;
         this.access = access;
         this.usedStamps = usedStamps;
     }
@@ -41,7 +47,8 @@ final class StagedElements {
         return new OneCollection(
                 slot / KeySlot.PER_VSHARD,
                 first,
-                new RowWrites(slot, command -> access.writeAhead(slot, command, cleanUp)));
+                new RowWrites(slot, command -> access.writeAhead(slot, command, cleanUp)),
+                atCommit);
     }
 
     private static Bytes removal(int slot, List<Long> stamps) {
@@ -55,11 +62,17 @@ final class StagedElements {
         return command.getFirst();
     }
 
-    private record OneCollection(int vshard, long stamp, RowWrites writes)
+    private record OneCollection(
+            int vshard, long stamp, RowWrites writes, BiConsumer<Bytes, Bytes> atCommit)
             implements HeldKeys.Stage {
         @Override
         public void add(long ofStamp, Bytes name, Bytes value) {
-            writes.row(FetchedRows.ROWS.field(vshard, ofStamp, name), value);
+            Bytes row = FetchedRows.ROWS.field(vshard, ofStamp, name);
+            if (value.length() > Limits.SMALL_VALUE_BYTES_MAX) {
+                atCommit.accept(Rows.suffix(row), value);
+            } else {
+                writes.row(row, value);
+            }
         }
 
         @Override

@@ -78,18 +78,19 @@ final class StoreWorkspace implements Workspace, HeldKeys {
 
     /// Lets requests write ahead of the commit; only for a job that runs alone.
     void allowStaging(AtomicInteger usedByJob) {
-        staging = new StagedElements(access, usedByJob);
+        staging = new StagedElements(access, usedByJob, keys::store);
     }
 
     /// Executes a request.
     ///
     /// @param home the slot whose group publishes its messages
     /// @return null if it has changed nothing, and needs [#allowStaging]
-    @Nullable Result execute(SlotRequest request, int home, long micros) {
+    @Nullable Result execute(SlotRequest request, int home, long micros, boolean isLarge) {
         named = request.slots();
+        stored.allowLarge(isLarge);
         usedOtherSlots = false;
         needsStaging = false;
-        Reply reply = StepExecutor.execute(keys, request.step(), micros);
+        Reply reply = StepExecutor.execute(keys, request.step(), micros, isLarge);
         boolean hasPublished = changes.hasPublished();
         if (request.step() instanceof Step.Change) {
             hasUnsaved = true;

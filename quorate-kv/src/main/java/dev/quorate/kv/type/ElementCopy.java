@@ -6,6 +6,7 @@ import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RankIndex;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +30,7 @@ final class ElementCopy {
 
     ElementCopy(Invocation call, Bytes from, Cell cell) {
         this.keys = call.keys();
-        this.largeBytes = call.valueBytesMax() / 2;
+        this.largeBytes = Math.min(call.valueBytesMax(), Limits.SMALL_VALUE_BYTES_MAX) / 2;
         this.from = from;
         this.cell = cell;
     }

@@ -16,7 +16,6 @@ import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -92,8 +91,8 @@ public final class HashCalls {
                 bytes += 2 * Reply.HEADER_BYTES + name.length() + value.length();
             }
             // a negative count may repeat a large value many times
-            if (bytes > Limits.ANSWER_BYTES_MAX && keys.semantics().honoursCounts()) {
-                throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+            if (bytes > keys.semantics().replyBytesMax() && keys.semantics().honoursCounts()) {
+                throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
             }
         }
         return withValues ? new Reply.Scored(items) : new Reply.Sequence(items);

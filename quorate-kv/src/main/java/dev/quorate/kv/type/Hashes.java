@@ -11,7 +11,6 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -118,8 +117,8 @@ public final class Hashes {
         for (Bytes name : query.names()) {
             Bytes value = hash == null ? null : keys.field(query.key(), hash, name);
             bytes += value == null ? 0 : value.length();
-            if (bytes > Limits.ANSWER_BYTES_MAX) {
-                throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+            if (bytes > keys.semantics().replyBytesMax()) {
+                throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
             }
             values.add(
                     switch (query.form()) {
@@ -143,7 +142,7 @@ public final class Hashes {
         }
         List<Reply> found = new ArrayList<>();
         if (hash != null && !collect(key, hash, form, found)) {
-            throw LimitExceeded.ofReply(Limits.ANSWER_BYTES_MAX);
+            throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
         }
         return form == KvQuery.HashForm.ALL
                 ? new Reply.Dictionary(found)
@@ -160,9 +159,9 @@ public final class Hashes {
                 (name, value) -> {
                     add(form == KvQuery.HashForm.VALUES ? null : name, found, bytes);
                     add(form == KvQuery.HashForm.NAMES ? null : value, found, bytes);
-                    return bytes[0] <= Limits.ANSWER_BYTES_MAX;
+                    return bytes[0] <= keys.semantics().replyBytesMax();
                 });
-        return bytes[0] <= Limits.ANSWER_BYTES_MAX;
+        return bytes[0] <= keys.semantics().replyBytesMax();
     }
 
     private static void add(@Nullable Bytes item, List<Reply> found, long[] bytes) {

@@ -13,7 +13,7 @@ final class StreamEntries {
     /// Content of an entry that does not exist any more.
     static final Bytes NONE = StreamRows.content(List.of());
 
-    private static final long BYTES_MAX = Limits.ANSWER_BYTES_MAX;
+    private static final long BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
 
     /// Size of a name and of the sequences around an entry.
     private static final long ENTRY_BYTES = 5 * Reply.HEADER_BYTES;

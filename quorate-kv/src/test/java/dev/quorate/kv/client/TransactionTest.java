@@ -20,7 +20,7 @@ class TransactionTest {
     private String exceedLimit() throws IOException {
         client.call("MULTI");
         client.call("INCR {t}a");
-        client.call("SETBIT {t}b 10000000 1");
+        client.call("SETBIT {t}b 200000000 1");
         return client.call("EXEC");
     }
 

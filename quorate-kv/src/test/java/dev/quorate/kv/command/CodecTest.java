@@ -150,7 +150,12 @@ class CodecTest {
             }
             try {
                 KvQuery query = QueryCodec.decode(mutant);
-                assertThat(QueryCodec.encode(query)).as("seed %s", seed).isEqualTo(mutant);
+                assertThat(
+                                QueryCodec.isSmall(mutant)
+                                        ? QueryCodec.encodeSmall(query)
+                                        : QueryCodec.encode(query))
+                        .as("seed %s", seed)
+                        .isEqualTo(mutant);
             } catch (MalformedBytes e) {
                 assertThat(e).as("seed %s", seed).hasMessageMatching("(?s).+");
             }

@@ -3,6 +3,7 @@ package dev.quorate.kv.command;
 import dev.quorate.fuzz.FuzzTarget;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
+import dev.quorate.kv.resp.RequestTooLarge;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardSet;
@@ -26,9 +27,13 @@ enum CommandFuzzTarget implements FuzzTarget {
             int requests = 0;
             for (int at = 1; at < input.length; at += step) {
                 in.writeBytes(input, at, Math.min(step, input.length - at));
-                for (List<Bytes> next = parser.next(in); next != null; next = parser.next(in)) {
-                    requests++;
-                    FuzzTarget.require(next.size() <= 64 << 10, "too many arguments");
+                try {
+                    for (List<Bytes> next = parser.next(in); next != null; next = parser.next(in)) {
+                        requests++;
+                        FuzzTarget.require(next.size() <= ARGUMENTS_MAX, "too many arguments");
+                    }
+                } catch (RequestTooLarge _) {
+                    FuzzTarget.require(parser.isSkipping(), "a refused request is kept");
                 }
             }
             return (requests > 1 ? "many" : requests == 1 ? "one" : "none") + parser.idle();

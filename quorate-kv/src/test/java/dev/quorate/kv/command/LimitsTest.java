@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 /// The limits of the layers are consistent.
 class LimitsTest {
     @Test
-    void largestRequestFitsACommand() {
-        int arguments = Limits.REQUEST_ARGUMENTS_MAX - 2;
+    void largestSmallRequestFitsACommand() {
+        int arguments = Limits.SMALL_REQUEST_ARGUMENTS_MAX - 2;
         List<Bytes> keysAndValues = new ArrayList<>(Collections.nCopies(arguments, Bytes.EMPTY));
-        keysAndValues.set(1, Bytes.wrap(new byte[Limits.REQUEST_BYTES_MAX]));
+        keysAndValues.set(1, Bytes.wrap(new byte[Limits.SMALL_REQUEST_BYTES_MAX]));
         Bytes command =
                 WriteCodec.encode(new KvWrite.SetMany(keysAndValues, KvWrite.Condition.ALWAYS));
         assertThat(command.length()).isLessThanOrEqualTo(Limits.COMMAND_BYTES_MAX);

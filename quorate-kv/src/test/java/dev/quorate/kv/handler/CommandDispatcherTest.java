@@ -341,8 +341,8 @@ class CommandDispatcherTest {
     @Test
     void replyAboveTheLimitIsRefused() throws IOException {
         client.call("SET a " + "x".repeat(1_000_000));
-        assertThat(client.call("MGET" + " a".repeat(17)))
-                .isEqualTo("-ERR reply exceeds 16777216 bytes");
+        assertThat(client.call("MGET" + " a".repeat(34)))
+                .isEqualTo("-ERR reply exceeds 33554432 bytes");
         assertThat(client.call("PING")).isEqualTo("+PONG");
     }
 
@@ -388,7 +388,7 @@ class CommandDispatcherTest {
 
     @Test
     void argumentAboveTheLimitIsRefusedAtOnce() throws IOException {
-        client.raw("*2\r\n$3\r\nGET\r\n$536870912\r\n");
+        client.raw("*2\r\n$3\r\nGET\r\n$536870913\r\n");
         assertThat(client.read()).isEqualTo("-ERR Protocol error: invalid bulk length");
         assertThat(client.ended()).isTrue();
     }

@@ -136,10 +136,7 @@ class ScriptingCommandsTest {
             "-ERR script stopped: it has" + " taken too many steps"
         },
         {"local t = {} for i = 1, 1e9 do t[i] = i end", "-ERR not enough memory"},
-        {
-            "local s = ('a'):rep(2e5) return s .. s .. s .. s .. s .. s",
-            "-ERR reply exceeds 1048576 bytes"
-        },
+        {"local s = ('a'):rep(2e7) return {s, s}", "-ERR reply exceeds 33554432 bytes"},
         {
             "return ('a'):rep(300):find(('a?'):rep(300) .. ('a'):rep(300))",
             "-ERR user_script:1:" + " pattern too complex" + AT

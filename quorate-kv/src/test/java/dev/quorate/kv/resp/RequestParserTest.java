@@ -45,13 +45,10 @@ class RequestParserTest {
 
     @ParameterizedTest
     @CsvSource({
-        "*9, invalid multibulk length",
         "*x, invalid multibulk length",
-        "*1048577, invalid multibulk length",
+        "*536870913, invalid multibulk length",
         "*1|$-1, invalid bulk length",
-        "*1|$101, invalid bulk length",
-        "*2|$60|012345678901234567890123456789012345678901234567890123456789|$41, invalid bulk"
-                + " length",
+        "*1|$536870913, invalid bulk length",
         "*1|$x, invalid bulk length",
         "*1|:1, 'expected ''$'', got '':'''",
         "*1|GET, 'expected ''$'', got ''G'''",
@@ -66,6 +63,27 @@ class RequestParserTest {
         assertThatThrownBy(() -> parser.next(in))
                 .isInstanceOf(ProtocolException.class)
                 .hasMessage("ERR Protocol error: " + detail);
+    }
+
+    @Test
+    void requestsAboveTheLimitsAreRefusedAtOnceAndSkipped() throws ProtocolException {
+        String many = "*9|" + "$1|x|".repeat(9);
+        String longest = "*3|$60|" + "x".repeat(60) + "|$41|" + "y".repeat(41) + "|$1|z|";
+        String all = (many + longest + "*1|$4|PING|").replace("|", "\r\n");
+        RequestParser parser = new RequestParser(ARGUMENTS_MAX, BYTES_MAX);
+        ByteBuf in = Unpooled.buffer();
+        List<List<String>> parsed = new ArrayList<>();
+        for (int i = 0; i < all.length(); i++) {
+            in.writeByte(all.charAt(i));
+            drain(parser, in, parsed);
+            assertThat(parsed.isEmpty()).isEqualTo(i < 3);
+        }
+        assertThat(parsed)
+                .filteredOn(request -> !request.isEmpty())
+                .containsExactly(
+                        List.of("ERR request exceeds 8 arguments: divide it into smaller ones"),
+                        List.of("ERR request exceeds 100 bytes: divide it into smaller ones"),
+                        List.of("PING"));
     }
 
     @Test
@@ -111,10 +129,16 @@ class RequestParserTest {
 
     private static void drain(RequestParser parser, ByteBuf in, List<List<String>> parsed)
             throws ProtocolException {
-        List<Bytes> request = parser.next(in);
-        while (request != null) {
-            parsed.add(request.stream().map(Bytes::toUtf8).toList());
-            request = parser.next(in);
+        while (true) {
+            try {
+                List<Bytes> request = parser.next(in);
+                if (request == null) {
+                    return;
+                }
+                parsed.add(request.stream().map(Bytes::toUtf8).toList());
+            } catch (RequestTooLarge refused) {
+                parsed.add(List.of(refused.getMessage()));
+            }
         }
     }
 }

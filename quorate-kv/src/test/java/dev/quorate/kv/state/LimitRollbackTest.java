@@ -46,7 +46,7 @@ class LimitRollbackTest {
 
     static Stream<Arguments> limits() {
         return Stream.of(
-                script("return " + MEGABYTE + " .. ('x'):rep(50000)", "reply exceeds 1048576"),
+                script("return " + MEGABYTE + " .. ('x'):rep(50000)", "reply of 1050017 bytes"),
                 script("while true do end", "too many steps"),
                 script(
                         "local t = {" + MEGABYTE + "} for i = 2, 80 do t[i] = t[1] end return t",
@@ -72,9 +72,10 @@ class LimitRollbackTest {
                 script(
                         "for i = 1, 1025 do redis.call('sadd', '@' .. i, 1) end",
                         "1024 collections"),
-                transaction("get @big ; ".repeat(17) + "del @big", "reply exceeds"),
-                transaction("mget" + " @big".repeat(17), "reply exceeds"),
-                transaction("hmget @wide" + " f".repeat(17), "reply exceeds"),
+                transaction("get @big ; ".repeat(17) + "del @big", "or reply of"),
+                transaction("get @big ; ".repeat(34) + "del @big", "reply exceeds"),
+                transaction("mget" + " @big".repeat(34), "reply exceeds"),
+                transaction("hmget @wide" + " f".repeat(34), "reply exceeds"),
                 transaction("hrandfield @wide -100000 withvalues", "reply exceeds"),
                 transaction("srandmember @s -9223372036854775808", "reply exceeds"),
                 transaction("setbit @a 10000000 1", "bit offset"),

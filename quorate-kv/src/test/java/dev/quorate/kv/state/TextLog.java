@@ -76,12 +76,12 @@ final class TextLog {
                                     script,
                                     List.of(),
                                     List.of(),
-                                    Limits.VALUE_BYTES_MAX,
+                                    Limits.SMALL_VALUE_BYTES_MAX,
                                     rules)));
         }
         List<Bytes> words = Stream.of(line.split(" ", -1)).map(TextLog::tagged).toList();
         try {
-            return new DataRequests(Limits.VALUE_BYTES_MAX)
+            return new DataRequests(Limits.SMALL_VALUE_BYTES_MAX)
                     .step(Objects.requireNonNull(DataRequests.find(words.getFirst()), line), words);
         } catch (RefusedException e) {
             throw new IllegalArgumentException(line, e);

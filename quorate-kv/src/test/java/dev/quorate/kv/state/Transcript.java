@@ -57,6 +57,7 @@ final class Transcript {
             case Reply.Nil _ -> "(nil)";
             case Reply.NoSequence _ -> "(none)";
             case Reply.Simple(String text) -> "+" + text;
+            case Reply.TooLarge(long bytes) -> "too large: " + bytes;
             case Reply.OtherSlots(String text) -> text(new Reply.Failure(text));
             case Reply.Failure(String text) -> "-" + text;
             case Reply.Int(long value) -> ":" + value;

@@ -13,6 +13,7 @@ import dev.quorate.kv.server.RunningServer;
 import dev.quorate.kv.state.TestMachine;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -124,6 +125,33 @@ class KeyTransactionsTest {
         assertThat(lastRun().readBytes).isLessThan(1_000);
     }
 
+    /// In one slot the commands share an entry, otherwise a transaction.
+    @ParameterizedTest
+    @ValueSource(strings = {"{t}", ""})
+    void aCommandWithALargeReplyRunsOnceAndInOrder(String tag) throws IOException {
+        String large = "x".repeat(2_000_000);
+        last("RPUSH " + tag + "q " + large + " small");
+        client.raw(
+                Stream.of("INCR #n", "INCR #n", "LPOP #q", "LPOP #q", "INCR #n")
+                        .map(line -> Client.encode(line.replace("#", tag).split(" ")))
+                        .collect(Collectors.joining()));
+        assertThat(client.read() + client.read()).isEqualTo(":1:2");
+        assertThat(client.read().length()).isEqualTo(large.length());
+        assertThat(client.read() + client.read()).isEqualTo("small:3");
+    }
+
+    @Test
+    void largeRequestsWaitForClusterVersion4() throws IOException {
+        String value = "x".repeat(1_000_000);
+        String request = "MSET" + numbered(" {t}# " + value, 5);
+        cluster.version(ClusterVersion.V3);
+        assertThat(last(request)).contains("needs cluster version 4");
+        assertThat(last("SET a " + value + value)).isEqualTo("-ERR value exceeds 1048576 bytes");
+        cluster.version(ClusterVersion.V4);
+        assertThat(last(request) + last("SET a " + value + value)).isEqualTo("+OK+OK");
+        assertThat(last("STRLEN {t}4")).isEqualTo(":1000000");
+    }
+
     @Test
     void aLargeRenameIsStagedAndLeavesNothingIfItFails() throws IOException {
         last("ZADD a" + numbered(" # #" + "m".repeat(1_000), 1_000), "EXPIRE a 100", "SET b old");
@@ -149,7 +177,7 @@ class KeyTransactionsTest {
 
     @Test
     void aLimitUndoesOnlyItsOwnTransaction() throws IOException {
-        last("MSET a 1 b 1", "MULTI", "INCR a", "SETBIT b 10000000 1", "EXEC", "MSETNX c 1 d 1");
+        last("MSET a 1 b 1", "MULTI", "INCR a", "SETBIT b 200000000 1", "EXEC", "MSETNX c 1 d 1");
         assertThat(last("MGET a b c")).isEqualTo("[1, 1, 1]");
     }
 
@@ -227,7 +255,10 @@ class KeyTransactionsTest {
                         exec.slots(),
                         List.of(),
                         StoreWorkspace::new,
-                        copy -> Objects.requireNonNull(copy.execute(exec, 0, 1)).reply(),
+                        copy ->
+                                Objects.requireNonNull(
+                                                copy.execute(exec, 0, 1, /* isLarge= */ false))
+                                        .reply(),
                         Duration.ZERO);
         assertThat(new FakeRun(_ -> group.machine, group::next).run(List.of(job, job), false))
                 .containsExactly(

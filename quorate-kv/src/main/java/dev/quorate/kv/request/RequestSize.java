@@ -1,0 +1,57 @@
+package dev.quorate.kv.request;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
+import java.util.List;
+
+/// The size of a request, or of the commands of a transaction.
+///
+/// @param bytes of all arguments
+/// @param arguments with the names of the commands
+public record RequestSize(long bytes, long arguments) {
+    /// No request.
+    public static final RequestSize NONE = new RequestSize(0, 0);
+
+    /// How often a large request or reply is in memory at the same time: received, as rows, and in
+    /// a commit or a send buffer.
+    private static final int COPIES = 4;
+
+    /// Memory for the objects and rows of one argument while its request runs.
+    private static final int ARGUMENT_BYTES = 256;
+
+    /// Measures a request.
+    public static RequestSize of(List<Bytes> request) {
+        long bytes = 0;
+        for (Bytes argument : request) {
+            bytes += argument.length();
+        }
+        return new RequestSize(bytes, request.size());
+    }
+
+    /// The sum of both.
+    public RequestSize plus(RequestSize other) {
+        return new RequestSize(bytes + other.bytes, arguments + other.arguments);
+    }
+
+    /// Whether it exceeds the small [Limits].
+    public boolean isLarge() {
+        return bytes > Limits.SMALL_REQUEST_BYTES_MAX
+                || arguments > Limits.SMALL_REQUEST_ARGUMENTS_MAX;
+    }
+
+    /// Estimated memory for executing it as a large request, in bytes.
+    public long memoryBytes() {
+        return COPIES * bytes + ARGUMENT_BYTES * arguments;
+    }
+
+    /// Refuses a large request.
+    public void requireSmall() throws RefusedException {
+        if (isLarge()) {
+            throw RefusedException.limit(
+                    "ERR a request with more than %d bytes or %d arguments needs cluster version 4: see `quorate upgrade`"
+                            .formatted(
+                                    Limits.SMALL_REQUEST_BYTES_MAX,
+                                    Limits.SMALL_REQUEST_ARGUMENTS_MAX));
+        }
+    }
+}

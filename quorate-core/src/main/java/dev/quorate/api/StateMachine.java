@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// only inputs are the state, the command and the entry's stamp. It must not read a clock, a random
 /// source or anything outside the state.
 ///
-/// One lane owns a machine: two methods never run at the same time for one group, but machines of
-/// different groups may run in parallel.
+/// Two methods never run at the same time for one group, and each call sees the effects of the
+/// earlier ones, but it may come from another thread. Machines of different groups may run in
+/// parallel.
 ///
 /// Each method may throw [GoneBack]: the machine is then closed and reopened.
 public interface StateMachine extends AutoCloseable {
@@ -199,9 +200,9 @@ public interface StateMachine extends AutoCloseable {
         return true;
     }
 
-    /// Called for all machines of a thread that will be flushed, one after the other, before the
-    /// first [#startFlush]. Machines that share a store pass their changes to it here, so that the
-    /// first flush makes them durable for all.
+    /// Called before [#startFlush], usually so early that all machines of the node are prepared
+    /// before the first is flushed. Machines that share a store pass their changes to it here, so
+    /// that the first flush makes them durable for all.
     default void prepareFlush() {}
 
     /// Releases the machine's resources; does not imply a flush.

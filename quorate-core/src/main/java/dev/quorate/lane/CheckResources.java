@@ -2,9 +2,9 @@ package dev.quorate.lane;
 
 import dev.quorate.check.CheckMessage;
 
-/// What a lane may use for checks and repairs.
+/// What the state machines of a node may use for checks and repairs.
 ///
-/// @param bytesPerSecond rate at which it reads states for their digests
+/// @param bytesPerSecond rate at which they read states for their digests
 public record CheckResources(long bytesPerSecond, ReplacedStates replaced) {
     /// For a lane without files: it computes digests, but takes part in no repair.
     public static final CheckResources WITHOUT_FILES =

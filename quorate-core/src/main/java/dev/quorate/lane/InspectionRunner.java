@@ -15,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Replies to the questions of checks for the machines of one lane, and computes the digests of
-/// their states between commands, one at a time and at a limited rate.
+/// Replies to the questions of checks for the machines of one worker, and computes the digests of
+/// their states between commands, at a limited rate.
 ///
 /// A digest is computed only while a leader asks for it, so an abandoned check and a replayed entry
 /// cost no scan and release their views.
@@ -32,13 +32,15 @@ final class InspectionRunner {
     private record Interest(boolean isAsked, long untilNanos) {}
 
     private final CheckResources resources;
+    private final ScanPace pace;
     private final Completions completions;
     private final Map<StateDigest, Interest> running = new LinkedHashMap<>();
     private long nowNanos;
     private long steppedNanos;
     private long pauseNanos;
 
-    InspectionRunner(CheckResources resources, Completions completions) {
+    InspectionRunner(CheckResources resources, ScanPace pace, Completions completions) {
+        this.pace = pace;
         this.resources = resources;
         this.completions = completions;
     }
@@ -109,7 +111,9 @@ final class InspectionRunner {
                 long bytes =
                         next.getKey().step(Math.clamp(rate / STEPS_PER_SECOND_MIN, 1, STEP_BYTES));
                 steppedNanos = nowNanos;
-                pauseNanos = Math.max(1, (long) (bytes * 1e9 / (double) rate));
+                pauseNanos =
+                        pace.pauseAfter(
+                                nowNanos, Math.max(1, (long) (bytes * 1e9 / (double) rate)));
                 return pauseNanos;
             }
         }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// writes.
 final class QueryRunner {
     /// Maximum number of waiting queries of a lane.
-    static final int WAITING_MAX = 100_000;
+    static final int WAITING_MAX = 200_000;
 
     private static final long REPEAT_NANOS = 1_000_000;
 
@@ -41,28 +41,24 @@ final class QueryRunner {
     private final LaneLog log;
     private final Map<GroupId, List<Query>> waiting = new TreeMap<>();
     private final TreeSet<GroupId> changed = new TreeSet<>();
-    private volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
-    private int waitingCount;
+    private final MachineWorkers node;
     private long repeatAtNanos;
 
-    QueryRunner(Completions completions, LaneLog log) {
-        this.completions = completions;
-        this.log = log;
-    }
-
-    void lendViewsTo(ViewBorrower.Directory directory) {
-        borrowers = directory;
+    QueryRunner(MachineWorkers node) {
+        this.node = node;
+        completions = node.completions;
+        log = node.log;
     }
 
     /// Answers a query from an open machine, now or later.
     void run(Query query, OpenMachine open, long wallMicros) {
         if (!answer(query, open, wallMicros, /* isRepeated= */ false)) {
-            if (waitingCount >= WAITING_MAX) {
+            if (node.waitingQueries.get() >= WAITING_MAX) {
                 refuse(query, Code.OVERLOADED, "too many queries wait for a change");
                 return;
             }
             waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);
-            waitingCount++;
+            node.waitingQueries.incrementAndGet();
         }
     }
 
@@ -83,7 +79,7 @@ final class QueryRunner {
 
     /// The group's state has changed: its waiting queries may have an answer.
     void changed(GroupId group) {
-        if (waitingCount > 0 && waiting.containsKey(group)) {
+        if (waiting.containsKey(group)) {
             changed.add(group);
         }
     }
@@ -121,7 +117,7 @@ final class QueryRunner {
         }
         if (!stillWaiting.isEmpty()) {
             waiting.put(group, stillWaiting);
-            waitingCount += stillWaiting.size();
+            node.waitingQueries.addAndGet(stillWaiting.size());
         }
     }
 
@@ -134,14 +130,14 @@ final class QueryRunner {
                             .toList();
             if (!inTime.isEmpty()) {
                 waiting.put(group, new ArrayList<>(inTime));
-                waitingCount += inTime.size();
+                node.waitingQueries.addAndGet(inTime.size());
             }
         }
     }
 
     private List<Query> remove(GroupId group) {
         List<Query> queries = waiting.remove(group);
-        waitingCount -= queries == null ? 0 : queries.size();
+        node.waitingQueries.addAndGet(queries == null ? 0 : -queries.size());
         return queries == null ? List.of() : queries;
     }
 
@@ -162,7 +158,7 @@ final class QueryRunner {
         try {
             if (ViewRequest.isOne(query.query())) {
                 if (ViewRequest.decode(query.query()) instanceof ViewRequest.Lend(long ticket)) {
-                    return lend(borrowers.find(ticket), new LaneState(open, query, context));
+                    return lend(node.borrowers.find(ticket), new LaneState(open, query, context));
                 }
                 Bytes reply = open.views().answer(query.query(), context);
                 completions.post(new NodeInput.Answered(query.requestId(), query.group(), reply));

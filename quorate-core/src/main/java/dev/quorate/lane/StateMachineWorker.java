@@ -17,7 +17,6 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeEffect.Restore;
 import dev.quorate.core.NodeEffect.TakeSnapshot;
 import dev.quorate.core.NodeInput;
-import dev.quorate.gather.ViewBorrower;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -33,8 +32,8 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the state machines of some groups: applies committed entries, answers queries, takes and
-/// restores snapshots.
+/// Runs state machines: applies committed entries, answers queries, takes and restores snapshots. A
+/// node has one worker per group, from [MachineWorkers].
 ///
 /// If a state machine throws while it applies, it stops on this node: the worker posts
 /// [NodeInput.ApplyFailed], refuses what is still queued for the group, and only a snapshot
@@ -54,6 +53,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private final QueryRunner queries;
     private final InspectionRunner inspections;
     private final long flushEveryNanos;
+    private final long leadNanos;
     private final Map<GroupId, OpenMachine> machines = new TreeMap<>();
     private final ClosingMachines closing = new ClosingMachines();
     private final Set<GroupId> failed = new TreeSet<>();
@@ -62,61 +62,29 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private final Map<GroupId, Open> reopening = new TreeMap<>();
     // effects that wait for disk space, in order; empty for a group where only the flush failed
     private final Map<GroupId, ArrayDeque<ForStateMachine>> full = new TreeMap<>();
+    // the next flush of all workers of the node
     private long flushAtNanos;
-    // groups of the flush that has begun, of which the first ones are prepared
-    private List<GroupId> flushing = List.of();
-    private int flushSteps = 1;
-    private int prepared;
+    // the earlier flush of a worker that waits for space
+    private long retryAtNanos;
+    // the groups of the next flush
+    private List<GroupId> prepared = List.of();
     private long wallMicros;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
-    /// @param flushEveryNanos interval of the flushes; commands are durable after two, at the
-    ///   latest
-    /// @param firstFlushNanos monotonic time at which the first flush begins
-    public StateMachineWorker(
-            StateMachineFactory factory,
-            SnapshotExchange snapshots,
-            StateStore states,
-            Completions completions,
-            LaneLog log,
-            long flushEveryNanos,
-            long firstFlushNanos) {
-        this(
-                factory,
-                snapshots,
-                states,
-                CheckResources.WITHOUT_FILES,
-                completions,
-                log,
-                flushEveryNanos,
-                firstFlushNanos);
-    }
-
-    /// Creates a worker whose replicas can be repaired.
-    public StateMachineWorker(
-            StateMachineFactory factory,
-            SnapshotExchange snapshots,
-            StateStore states,
-            CheckResources checks,
-            Completions completions,
-            LaneLog log,
-            long flushEveryNanos,
-            long firstFlushNanos) {
-        inspections = new InspectionRunner(checks, completions);
-        this.factory = factory;
-        this.snapshots = snapshots;
-        this.states = states;
-        this.completions = completions;
-        this.log = log;
-        queries = new QueryRunner(completions, log);
+    /// @param leadNanos how long before each flush the machines are prepared for it
+    StateMachineWorker(
+            MachineWorkers node, long flushEveryNanos, long firstFlushNanos, long leadNanos) {
+        factory = node.factory;
+        snapshots = node.snapshots;
+        states = node.states;
+        completions = node.completions;
+        log = node.log;
+        inspections = new InspectionRunner(node.checks, node.pace, completions);
+        queries = new QueryRunner(node);
         this.flushEveryNanos = flushEveryNanos;
+        this.leadNanos = leadNanos;
         flushAtNanos = firstFlushNanos;
-    }
-
-    /// Lets the queries of this node borrow views. Any thread.
-    public void lendViewsTo(ViewBorrower.Directory borrowers) {
-        queries.lendViewsTo(borrowers);
     }
 
     /// Why the machines cannot be flushed; empty if they can. Any thread.
@@ -134,6 +102,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
         inspections.at(now);
+        if (full.isEmpty()) {
+            retryAtNanos = now.nanos() + FULL_RETRY_NANOS;
+        }
         if (!closing.isEmpty()) {
             closing.advance(this::execute);
         }
@@ -141,19 +112,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (effect != null) {
             execute(effect, queue);
         }
-        if (now.nanos() - flushAtNanos >= 0) {
-            boolean isLast = flushStep(now);
-            while (!isLast && !full.isEmpty()) {
-                isLast = flushStep(now); // machines that wait for space must not wait for steps
-            }
-            flushAtNanos = now.nanos() + flushEveryNanos / flushSteps;
-        }
-        long repeatNanos = queries.repeat(now, machines::get);
-        long waitNanos = Math.min(flushAtNanos - now.nanos(), repeatNanos);
-        if (!full.isEmpty() && flushAtNanos - now.nanos() > FULL_RETRY_NANOS) {
-            flushAtNanos = now.nanos() + FULL_RETRY_NANOS;
-            waitNanos = Math.min(waitNanos, FULL_RETRY_NANOS);
-        }
+        long flushNanos = flushIfDue(now);
+        long waitNanos = Math.min(flushNanos, queries.repeat(now, machines::get));
         if (!closing.isEmpty()) {
             waitNanos = Math.min(waitNanos, ClosingMachines.POLL_NANOS);
         }
@@ -477,37 +437,47 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         return machine;
     }
 
-    /// One step of a flush of all machines: prepares one of them, and starts the flush when all are
-    /// prepared. The steps are spread over the interval of the flushes, so that commands wait for
-    /// the end of one step only.
+    /// Prepares or starts a flush if it is time for that.
     ///
-    /// @return whether that was the last step
-    private boolean flushStep(Moment now) {
-        if (flushing.isEmpty()) {
+    /// @return nanoseconds until the next call is due
+    private long flushIfDue(Moment now) {
+        long lateNanos = now.nanos() - flushAtNanos;
+        if (lateNanos >= 0 || (!full.isEmpty() && now.nanos() - retryAtNanos >= 0)) {
             retryFull();
             queries.dropLate(now);
             machines.values().forEach(this::endIdleExports);
-            flushing = dirty();
-            flushSteps = Math.max(1, flushing.size());
-            prepared = 0;
+            if (prepared.isEmpty() || !full.isEmpty()) {
+                prepare();
+            }
+            flush(prepared, OpenMachine::startFlush);
+            prepared = List.of();
+            retryAtNanos = now.nanos() + FULL_RETRY_NANOS;
+            if (lateNanos >= 0) {
+                flushAtNanos += (lateNanos / flushEveryNanos + 1) * flushEveryNanos;
+            }
         }
-        if (prepared < flushing.size()) {
-            OpenMachine next = machines.get(flushing.get(prepared));
-            prepared++;
+        long waitNanos = flushAtNanos - now.nanos();
+        if (!full.isEmpty()) {
+            return Math.min(waitNanos, retryAtNanos - now.nanos());
+        }
+        if (prepared.isEmpty() && !dirty().isEmpty()) {
+            if (waitNanos > leadNanos) {
+                return waitNanos - leadNanos;
+            }
+            prepare();
+        }
+        return waitNanos;
+    }
+
+    private void prepare() {
+        prepared = dirty();
+        for (GroupId group : prepared) {
             try {
-                if (next != null) {
-                    next.prepareFlush();
-                }
+                opened(group).prepareFlush();
             } catch (RuntimeException | Error _) {
                 // the flush fails for the same reason, and handles it
             }
         }
-        if (prepared < flushing.size()) {
-            return false;
-        }
-        flush(flushing, OpenMachine::startFlush);
-        flushing = List.of();
-        return true;
     }
 
     private void endIdleExports(OpenMachine machine) {

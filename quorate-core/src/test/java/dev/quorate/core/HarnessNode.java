@@ -2,10 +2,12 @@ package dev.quorate.core;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.StateMachine;
+import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.lane.LaneLog;
 import dev.quorate.lane.LaneWorker;
 import dev.quorate.lane.LogStore;
+import dev.quorate.lane.MachineWorkers;
 import dev.quorate.lane.MetadataStore;
 import dev.quorate.lane.MetadataWorker;
 import dev.quorate.lane.ReplicaList;
@@ -70,14 +72,16 @@ final class HarnessNode implements LogStore, ReplicaList, MetadataStore {
         SnapshotExchange snapshots = new EmptySnapshots();
         journal = new JournalWorker(this, this, this::post, log);
         stateMachines =
-                new StateMachineWorker(
-                        CommandList::new,
-                        snapshots,
-                        StateStore.NONE,
-                        this::post,
-                        log,
-                        NEVER_NANOS,
-                        NEVER_NANOS);
+                new MachineWorkers(
+                                CommandList::new,
+                                snapshots,
+                                StateStore.NONE,
+                                CheckResources.WITHOUT_FILES,
+                                this::post,
+                                log,
+                                NEVER_NANOS,
+                                NEVER_NANOS)
+                        .create(new GroupId(1));
         metadata = new MetadataWorker(this, snapshots, this::post, log);
     }
 

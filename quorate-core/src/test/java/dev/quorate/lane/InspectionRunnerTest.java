@@ -168,6 +168,7 @@ class InspectionRunnerTest {
         private final InspectionRunner runner =
                 new InspectionRunner(
                         new CheckResources(RATE, CheckResources.WITHOUT_FILES.replaced()),
+                        new ScanPace(),
                         posted::add);
         private final OpenMachine open =
                 new OpenMachine(

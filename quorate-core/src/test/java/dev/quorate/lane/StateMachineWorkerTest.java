@@ -39,14 +39,16 @@ class StateMachineWorkerTest {
     private final Machine machine = new Machine();
     private final States states = new States();
     private final StateMachineWorker worker =
-            new StateMachineWorker(
-                    _ -> machine,
-                    new NoSnapshots(),
-                    states,
-                    posted::add,
-                    new Quiet(),
-                    SECOND,
-                    SECOND);
+            new MachineWorkers(
+                            _ -> machine,
+                            new NoSnapshots(),
+                            states,
+                            CheckResources.WITHOUT_FILES,
+                            posted::add,
+                            new Quiet(),
+                            SECOND,
+                            SECOND)
+                    .create(new GroupId(1));
 
     @Test
     void entriesThatWaitForSpaceAreAppliedBeforeThoseThatFollow() {
@@ -143,10 +145,11 @@ class StateMachineWorkerTest {
         machine.index = 0; // both groups use the same machine here
         process(1, new Apply(other, List.of(entry(1, Bytes.utf8("a")))));
 
-        // and a command that is applied between two steps of the flush
+        // and a command that is applied between the two steps of the flush
+        process(SECOND - 2);
         machine.index = 1;
-        process(2 * SECOND, apply(2));
-        assertThat(machine.calls).containsExactly("prepare");
+        process(SECOND - 1, apply(2));
+        assertThat(machine.calls).containsExactly("prepare", "prepare");
         assertThat(machine.index).isEqualTo(2);
         process(3 * SECOND);
 

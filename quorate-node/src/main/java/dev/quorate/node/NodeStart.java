@@ -165,9 +165,7 @@ final class NodeStart {
                 factory,
                 snapshots,
                 states,
-                new CheckResources(
-                        Math.ceilDiv(config.checkBytesPerSecond(), config.apply().lanes()),
-                        replaced),
+                new CheckResources(config.checkBytesPerSecond(), replaced),
                 config.apply().lanes(),
                 config.apply().flushEvery(),
                 completions);

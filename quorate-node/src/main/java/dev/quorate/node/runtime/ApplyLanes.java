@@ -7,6 +7,7 @@ import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.Completions;
 import dev.quorate.lane.LaneLog;
 import dev.quorate.lane.LaneWorker;
+import dev.quorate.lane.MachineWorkers;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateMachineWorker;
 import dev.quorate.lane.StateStore;
@@ -18,12 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The lanes that own the state machines. A group stays on the same lane.
+/// The lanes that own the state machines. Each group has its own worker, and stays on the same
+/// lane.
 public final class ApplyLanes {
-    private final List<StateMachineWorker> workers = new ArrayList<>();
-    private final List<Lane<ForStateMachine>> lanes = new ArrayList<>();
+    private final MachineWorkers source;
+    private final Queue<StateMachineWorker> workers = new ConcurrentLinkedQueue<>();
+    private final List<SharedLane<ForStateMachine>> lanes = new ArrayList<>();
 
     private final Map<GroupId, Long> workedNanos = new ConcurrentHashMap<>();
 
@@ -31,7 +35,8 @@ public final class ApplyLanes {
 
     private final StateMachineFactory factory;
 
-    private ApplyLanes(StateMachineFactory factory, StoredSizes sizes) {
+    private ApplyLanes(StateMachineFactory factory, StoredSizes sizes, MachineWorkers source) {
+        this.source = source;
         this.factory = factory;
         this.sizes = sizes;
     }
@@ -47,39 +52,47 @@ public final class ApplyLanes {
             int lanes,
             Duration flushEvery,
             Completions completions) {
-        ApplyLanes all = new ApplyLanes(factory, new StoredSizes(factory, lanes));
         LaneLog log = LaneLogger.of(StateMachineWorker.class);
         long everyNanos = flushEvery.toNanos();
         // nodes that start together should not flush together
         long firstNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(everyNanos);
+        ApplyLanes all =
+                new ApplyLanes(
+                        factory,
+                        new StoredSizes(factory, lanes),
+                        new MachineWorkers(
+                                factory,
+                                snapshots,
+                                states,
+                                checks,
+                                completions,
+                                log,
+                                everyNanos,
+                                firstNanos));
         for (int i = 0; i < lanes; i++) {
-            StateMachineWorker worker =
-                    new StateMachineWorker(
-                            factory,
-                            snapshots,
-                            states,
-                            checks,
-                            completions,
-                            log,
-                            everyNanos,
-                            firstNanos);
-            all.workers.add(worker);
-            all.lanes.add(Lane.start("quorate-apply-" + i, all.measured(worker, i), () -> {}));
+            int lane = i;
+            all.lanes.add(
+                    SharedLane.start(
+                            "quorate-apply-" + i,
+                            ForStateMachine::group,
+                            all::measured,
+                            () -> all.sizes.measure(lane)));
         }
         return all;
     }
 
-    /// Measures for which group the worker works, and how much its groups store.
-    private LaneWorker<ForStateMachine> measured(StateMachineWorker worker, int lane) {
+    /// Creates the worker of a group, and measures how long it works.
+    private LaneWorker<ForStateMachine> measured(GroupId group) {
+        StateMachineWorker worker = source.create(group);
+        workers.add(worker);
         return new LaneWorker<>() {
             @Override
             public long process(Moment now, Queue<ForStateMachine> queue) {
-                ForStateMachine next = queue.peek();
+                boolean hasWork = !queue.isEmpty();
                 long waitNanos = worker.process(now, queue);
-                if (next != null) {
-                    workedNanos.merge(next.group(), System.nanoTime() - now.nanos(), Long::sum);
+                if (hasWork) {
+                    workedNanos.merge(group, System.nanoTime() - now.nanos(), Long::sum);
                 }
-                sizes.measure(lane);
                 return waitNanos;
             }
 
@@ -92,7 +105,7 @@ public final class ApplyLanes {
 
     /// Lets the queries of this node borrow the views of the machines.
     public void lendViewsTo(ViewBorrower.Directory borrowers) {
-        workers.forEach(worker -> worker.lendViewsTo(borrowers));
+        source.lendViewsTo(borrowers);
     }
 
     /// Sizes of the data that the machines store. Any thread.
@@ -128,7 +141,7 @@ public final class ApplyLanes {
 
     /// Executes the queued effects, flushes and closes all machines, and returns afterwards.
     public void close() {
-        lanes.forEach(Lane::stop);
-        lanes.forEach(Lane::join);
+        lanes.forEach(SharedLane::stop);
+        lanes.forEach(SharedLane::join);
     }
 }

@@ -9,7 +9,7 @@ import dev.quorate.lane.LaneWorker;
 public final class Lane<T> {
     /// Several times what the deepest script needs: code that is not compiled yet takes more stack,
     /// and a script that ends for lack of it would do so on some replicas only.
-    private static final long STACK_BYTES = 8 << 20;
+    static final long STACK_BYTES = 8 << 20;
 
     private final LaneWorker<T> worker;
     private final Runnable release;

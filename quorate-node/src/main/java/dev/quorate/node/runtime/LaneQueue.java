@@ -1,6 +1,7 @@
 package dev.quorate.node.runtime;
 
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,12 @@ public final class LaneQueue<T> {
     /// Waits for work for up to `nanos`; may return early. Only the lane calls this.
     public void await(long nanos) {
         signal.sleep(nanos, () -> queue.isEmpty() && !closed);
+    }
+
+    /// The same while a condition holds, also if the queue is closed. Changes of the condition need
+    /// a [#nudge].
+    void await(long nanos, BooleanSupplier mayWait) {
+        signal.sleep(nanos, () -> queue.isEmpty() && mayWait.getAsBoolean());
     }
 
     /// Closes the queue: the lane ends after the queued work.

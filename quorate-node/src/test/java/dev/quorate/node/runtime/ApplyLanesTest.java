@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -121,13 +122,70 @@ class ApplyLanesTest {
         lanes.submit(new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "b"))));
         lanes.submit(new Apply(G2, List.of(entry(2, Entry.Kind.COMMAND, "c"))));
 
+        lanes.close();
+        assertThat(posted)
+                .filteredOn(ApplyFailed.class::isInstance)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        ApplyFailed.class,
+                        failed -> {
+                            assertThat(failed.group()).isEqualTo(G1);
+                            assertThat(failed.cause()).contains("as asked");
+                        });
+        assertThat(posted)
+                .filteredOn(Applied.class::isInstance)
+                .containsExactly(
+                        new Applied(G2, 1, List.of(value("1")), 77, KeptResults.NONE),
+                        new Applied(G2, 2, List.of(value("2")), 77, KeptResults.NONE));
+    }
+
+    @Test
+    void aBlockedMachineHoldsUpNoOtherGroupAndKeepsItsOrder() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        lanes.close();
+        lanes =
+                ApplyLanes.start(
+                        group ->
+                                new Registers() {
+                                    @Override
+                                    public Bytes query(Bytes query, QueryContext context) {
+                                        released.join();
+                                        return super.query(query, context);
+                                    }
+                                },
+                        snapshot,
+                        StateStore.NONE,
+                        CheckResources.WITHOUT_FILES,
+                        1,
+                        Duration.ofMillis(20),
+                        posted::add);
+        lanes.submit(new Open(G1));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
-        assertThat(next()).isEqualTo(new Opened(G2, 0));
-        ApplyFailed failed = (ApplyFailed) next();
-        assertThat(failed.group()).isEqualTo(G1);
-        assertThat(failed.cause()).contains("as asked");
-        assertThat(next()).isEqualTo(new Applied(G2, 1, List.of(value("1")), 77, KeptResults.NONE));
-        assertThat(next()).isEqualTo(new Applied(G2, 2, List.of(value("2")), 77, KeptResults.NONE));
+        try {
+            lanes.submit(query(7, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
+            lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
+            lanes.submit(query(8, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
+            for (int i = 2; i <= 1_024; i++) {
+                lanes.submit(new Open(new GroupId(i)));
+                lanes.submit(
+                        new Apply(new GroupId(i), List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
+            }
+            for (int flushed = 0; flushed < 1_023; ) {
+                NodeInput input = next();
+                assertThat(input).isInstanceOfAny(Opened.class, Applied.class, Flushed.class);
+                flushed += input instanceof Flushed ? 1 : 0;
+            }
+            assertThat(posted).isEmpty();
+        } finally {
+            released.complete(null);
+        }
+
+        lanes.close();
+        assertThat(posted.stream().filter(input -> !(input instanceof Flushed)))
+                .satisfiesExactly(
+                        first -> assertThat(((Answered) first).requestId()).isEqualTo(7),
+                        second -> assertThat(second).isInstanceOf(Applied.class),
+                        third -> assertThat(third).isEqualTo(new Answered(8, G1, Bytes.utf8("1"))));
     }
 
     @Test
@@ -266,8 +324,6 @@ class ApplyLanesTest {
         lanes.submit(
                 new Apply(
                         G1, List.of(session(1, once), session(2, once), session(3, Bytes.EMPTY))));
-        lanes.submit(new Open(G2));
-        lanes.submit(new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "!"))));
 
         assertThat(next()).isInstanceOf(Opened.class);
         Applied applied = (Applied) next();
@@ -275,6 +331,8 @@ class ApplyLanesTest {
                 .containsExactly(value("1"), new EntryResult.Repeated(Bytes.utf8("1")));
         assertThat(applied.results().get(2)).isInstanceOf(EntryResult.Refused.class);
         assertThat(applied.remembered().sessions().count()).isEqualTo(1);
+        lanes.submit(new Open(G2));
+        lanes.submit(new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "!"))));
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next()).isInstanceOf(ApplyFailed.class);
 

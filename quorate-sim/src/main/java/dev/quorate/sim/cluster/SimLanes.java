@@ -10,12 +10,12 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.core.ReplicaRecord;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.JournalWorker;
+import dev.quorate.lane.MachineWorkers;
 import dev.quorate.lane.MetadataStore;
 import dev.quorate.lane.MetadataWorker;
 import dev.quorate.lane.NoSpace;
 import dev.quorate.lane.ReplicaList;
 import dev.quorate.lane.SnapshotExchange;
-import dev.quorate.lane.StateMachineWorker;
 import dev.quorate.lane.StateStore;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.sim.Prng;
@@ -27,21 +27,24 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// The lanes of one simulated process: the production workers on simulated files, with one lane for
-/// the journal, two for state machines and one for group 0's state.
+/// the journal, one for each state machine and one for group 0's state.
 public final class SimLanes {
     /// Why a fetched snapshot could not be restored.
     static final String DAMAGED = "the fetched snapshot is damaged";
 
     /// So low that commands are applied while a state is scanned.
-    private static final long CHECK_BYTES_PER_SECOND = 100_000;
+    private static final long CHECK_BYTES_PER_SECOND = 200_000;
 
     private final SimNode node;
     private final SimStorage storage;
     private final SimMachines factory;
     private final SimLane<List<ForJournal>> journal;
-    private final List<SimLane<ForStateMachine>> machines = new ArrayList<>();
+    private final MachineWorkers workers;
+    private final Map<GroupId, SimLane<ForStateMachine>> machines = new TreeMap<>();
     private final SimLane<ForMetadata> metadata;
     private List<ForJournal> journalTurn = new ArrayList<>();
 
@@ -58,23 +61,19 @@ public final class SimLanes {
                         storage.disk::forceNanos,
                         node::diesWhileWriting);
         long flushNanos = node.world().config.shell().flushEvery().toNanos();
-        for (int i = 0; i < 2; i++) {
-            long firstNanos = node.now().nanos() + node.random().nextLong(flushNanos);
-            StateMachineWorker worker =
-                    new StateMachineWorker(
-                            factory,
-                            snapshots,
-                            StateStore.NONE,
-                            new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
-                            this::post,
-                            log,
-                            flushNanos,
-                            firstNanos);
-            SimApplication application = node.world().application;
-            if (application != null) {
-                worker.lendViewsTo(ticket -> application.borrower(node.id(), ticket));
-            }
-            machines.add(new SimLane<>(node, worker, this::applyNanos, () -> false));
+        workers =
+                new MachineWorkers(
+                        factory,
+                        snapshots,
+                        StateStore.NONE,
+                        new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
+                        this::post,
+                        log,
+                        flushNanos,
+                        node.now().nanos() + node.random().nextLong(flushNanos));
+        SimApplication application = node.world().application;
+        if (application != null) {
+            workers.lendViewsTo(ticket -> application.borrower(node.id(), ticket));
         }
         metadata =
                 new SimLane<>(
@@ -82,10 +81,6 @@ public final class SimLanes {
                         new MetadataWorker(new StateFile(), snapshots, this::post, log),
                         storage.disk::forceNanos,
                         () -> false);
-    }
-
-    void start() {
-        machines.forEach(SimLane::start);
     }
 
     private long applyNanos() {
@@ -108,7 +103,12 @@ public final class SimLanes {
     }
 
     void submit(ForStateMachine effect) {
-        machines.get((int) (effect.group().value() % machines.size())).submit(effect);
+        machines.computeIfAbsent(
+                        effect.group(),
+                        group ->
+                                new SimLane<>(
+                                        node, workers.create(group), this::applyNanos, () -> false))
+                .submit(effect);
     }
 
     void submit(ForMetadata effect) {
@@ -127,12 +127,14 @@ public final class SimLanes {
             journalTurn = new ArrayList<>();
         }
         journal.kick();
-        machines.forEach(SimLane::kick);
+        machines.values().forEach(SimLane::kick);
         metadata.kick();
     }
 
     boolean isIdle() {
-        return journal.isIdle() && metadata.isIdle() && machines.stream().allMatch(SimLane::isIdle);
+        return journal.isIdle()
+                && metadata.isIdle()
+                && machines.values().stream().allMatch(SimLane::isIdle);
     }
 
     boolean isJournalIdle() {
@@ -152,7 +154,7 @@ public final class SimLanes {
                 torn = true;
             }
         }
-        machines.forEach(lane -> lane.tear(random));
+        machines.values().forEach(lane -> lane.tear(random));
         metadata.tear(random);
         return torn;
     }

@@ -105,7 +105,6 @@ public final class SimNode implements SimNetwork.Endpoint {
         core = storage.boot(opened, incarnation, random.fork(), now());
         timed = new TimedCore(core, this::now, effects::add);
         lanes = new SimLanes(this, storage, opened.journal());
-        lanes.start();
         network.detectors.started(this);
         network.forget(id);
         network.refresh();

@@ -1,0 +1,59 @@
+package dev.quorate.lane;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.gather.ViewBorrower;
+import dev.quorate.types.GroupId;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Creates the workers of a node's state machines, one per group, and holds what they share.
+/// Thread-safe.
+public final class MachineWorkers {
+    final StateMachineFactory factory;
+    final SnapshotExchange snapshots;
+    final StateStore states;
+    final CheckResources checks;
+    final Completions completions;
+    final LaneLog log;
+    final ScanPace pace = new ScanPace();
+    final AtomicInteger waitingQueries = new AtomicInteger();
+    volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
+    private final long flushEveryNanos;
+    private final long firstFlushNanos;
+
+    /// @param flushEveryNanos interval of the flushes; commands are durable after two, at the
+    ///   latest
+    /// @param firstFlushNanos monotonic time of one of the flushes
+    public MachineWorkers(
+            StateMachineFactory factory,
+            SnapshotExchange snapshots,
+            StateStore states,
+            CheckResources checks,
+            Completions completions,
+            LaneLog log,
+            long flushEveryNanos,
+            long firstFlushNanos) {
+        this.factory = factory;
+        this.snapshots = snapshots;
+        this.states = states;
+        this.checks = checks;
+        this.completions = completions;
+        this.log = log;
+        this.flushEveryNanos = flushEveryNanos;
+        this.firstFlushNanos = firstFlushNanos;
+    }
+
+    /// Lets the queries of this node borrow views.
+    public void lendViewsTo(ViewBorrower.Directory directory) {
+        borrowers = directory;
+    }
+
+    /// Creates the worker of a group. All workers flush at the same times, so that machines with a
+    /// common store need one flush of it. They prepare at different times in the half interval
+    /// before, so that commands do not wait for many of them.
+    public StateMachineWorker create(GroupId group) {
+        // bit reversal spreads any number of consecutive groups evenly
+        double share = (Long.reverse(group.value()) >>> 48) / 65_536.0;
+        long leadNanos = (long) ((double) flushEveryNanos * (0.05 + 0.45 * share));
+        return new StateMachineWorker(this, flushEveryNanos, firstFlushNanos, leadNanos);
+    }
+}

@@ -42,7 +42,7 @@ public final class ChangeHistory {
     }
 
     /// @param dropped receives each change that is not kept any more, in order
-    ChangeHistory(long begins, int bytesMax, Consumer<Change> dropped) {
+    public ChangeHistory(long begins, int bytesMax, Consumer<Change> dropped) {
         this.dropped = dropped;
         this.begins = begins;
         this.bytesMax = bytesMax;
@@ -62,8 +62,11 @@ public final class ChangeHistory {
     }
 
     /// Drops the changes from before a log time, as far as more than so many bytes are kept.
-    public void dropBefore(long stampMicros, int keptBytes) {
+    ///
+    /// @param indexMax later changes stay
+    public void dropBefore(long stampMicros, long indexMax, int keptBytes) {
         while (bytes > keptBytes
+                && changes.get(head).index() <= indexMax
                 && changes.get(head).stampMicros() < stampMicros
                 && changes.get(head).index() < changes.getLast().index()) {
             dropFirst();
@@ -139,7 +142,7 @@ public final class ChangeHistory {
     }
 
     /// All changes after this index are kept.
-    long begins() {
+    public long begins() {
         return begins;
     }
 

@@ -36,6 +36,7 @@ final class CrossSlotStore extends SimProgram {
     final SerialHistory history = new SerialHistory();
     private final CrossSlotMix mix;
     private final MessageClients messages;
+    private final BurstClients bursts;
     private final StoreMachine.Sizes sizes;
     private final CommandOrder order;
     private final int pipelineMax;
@@ -55,15 +56,21 @@ final class CrossSlotStore extends SimProgram {
         pipelineMax = order == CommandOrder.CONNECTION ? 6 : 3;
         database = random.chance(0.3) ? 1 : 0;
         messages = new MessageClients(this, this::connect, isCalm);
+        bursts = new BurstClients(this, this::connect);
         mix = new CrossSlotMix(random, large == null ? _ -> true : large::allows);
         sizes =
                 new StoreMachine.Sizes(
-                        random.pick(List.of(3_000, 200_000)), random.pick(List.of(1, 4, 1_000)));
+                        random.pick(List.of(3_000, 200_000)),
+                        random.pick(List.of(1, 4, 1_000)),
+                        BurstClients.KEPT_BYTES);
     }
 
     void startClients() {
         if (order == CommandOrder.CONNECTION && random.nextBoolean()) {
             repeat(Duration.ofMillis(60), messages::act);
+        }
+        if (isCalm && random.nextBoolean()) {
+            repeat(Duration.ofMillis(100), bursts::act);
         }
         for (int left = 2 + random.nextInt(3); left > 0; left--) {
             callers.add(new Caller());
@@ -185,13 +192,15 @@ final class CrossSlotStore extends SimProgram {
     @Override
     int inFlight() {
         return callers.stream().mapToInt(caller -> caller.pending.size()).sum()
-                + messages.inFlight();
+                + messages.inFlight()
+                + bursts.inFlight();
     }
 
     @Override
     void receive() {
         callers.forEach(Caller::receive);
         messages.receive();
+        bursts.receive();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class MessageClients {
         if (subscriber == null) {
             subscriber = open();
             if (subscriber != null) {
-                subscriber.channel().send(List.of(call("psubscribe", "*")));
+                subscriber.channel().send(List.of(call("psubscribe", "*m")));
             }
         }
         publisher = publisher == null ? open() : publisher;
@@ -71,7 +71,7 @@ final class MessageClients {
         receive();
     }
 
-    private static RedisCall call(String... words) {
+    static RedisCall call(String... words) {
         return new RedisCall(RedisCall.Kind.WRITE, new VShardId(0), List.of(List.of(words)));
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.EngineReference;
+import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
@@ -20,7 +21,11 @@ import java.util.List;
 final class StoreMachine implements StoredMachine, TransactionalStateMachine {
     /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
     /// clean-up.
-    record Sizes(long bufferBytes, int sweepMax) {}
+    record Sizes(long bufferBytes, int sweepMax, int burstBytesMax) {
+        Sizes(long bufferBytes, int sweepMax) {
+            this(bufferBytes, sweepMax, KeyChanges.BURST_BYTES_MAX);
+        }
+    }
 
     /// Observes all replicas.
     interface Observer {
@@ -50,7 +55,8 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine {
                         EngineReference.first(engine, () -> {}, sizes.bufferBytes()),
                         group,
                         /* files= */ null,
-                        sizes.sweepMax());
+                        sizes.sweepMax(),
+                        sizes.burstBytesMax());
     }
 
     @Override

@@ -34,6 +34,9 @@ class CrossSlotScenarioTest {
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
         assertThat(counts.containsKey("large replies"))
                 .isEqualTo(scenario == CrossSlotScenario.STORE_LARGE);
+        if (scenario.label().endsWith("calm")) {
+            assertThat(counts).containsKey("subscribers that lost messages");
+        }
         Report once = scenario.run(first);
         assertThat(scenario.run(first)).isEqualTo(once);
     }

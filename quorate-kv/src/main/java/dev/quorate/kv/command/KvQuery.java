@@ -143,7 +143,14 @@ public sealed interface KvQuery {
     record Changes(Bytes key, long after) implements KvQuery {}
 
     /// The messages after a log index, answered as [Changes] with the channels as keys.
-    record Messages(long after) implements KvQuery {}
+    ///
+    /// @param namesLost whether the report may have a [PublishedMessage#placeholder] for each
+    ///   channel whose messages are gone; needs cluster version 4
+    record Messages(long after, boolean namesLost) implements KvQuery {
+        public Messages(long after) {
+            this(after, /* namesLost= */ false);
+        }
+    }
 
     /// The log index of the last message in the group of a slot, once the slot is not locked; from
     /// cluster version 4 on.

@@ -20,4 +20,19 @@ public record PublishedMessage(boolean isSharded, Bytes content) {
         BytesReader in = new BytesReader(encoded);
         return new PublishedMessage(in.below(2) == 1, in.bytes());
     }
+
+    /// What a replica reports in the place of an encoded message that it does not keep any more.
+    public static Bytes placeholder(Bytes encoded) {
+        return Bytes.wrap(new byte[] {encoded.at(0)});
+    }
+
+    /// Whether the bytes are a [#placeholder], and no message.
+    public static boolean isPlaceholder(Bytes encoded) {
+        return encoded.length() == 1;
+    }
+
+    /// Whether an encoded message, or its placeholder, is for a shard channel.
+    public static boolean isSharded(Bytes encoded) {
+        return encoded.at(0) == 1;
+    }
 }

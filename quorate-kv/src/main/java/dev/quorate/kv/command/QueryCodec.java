@@ -50,6 +50,7 @@ public final class QueryCodec {
     private static final int VERSIONS = 22;
     private static final int ROWS = 23;
     private static final int LAST_MESSAGE = 30;
+    private static final int MESSAGES_OR_LOST = 35;
 
     /// In the order of their encoded numbers: append only.
     private static final List<Form> FORMS =
@@ -116,7 +117,8 @@ public final class QueryCodec {
             case KvQuery.Random(VShardSet vshards, long seed, Database database) ->
                     write(database, out.u8(RANDOM).bytes(vshards.bits()).i64(seed));
             case KvQuery.LastMessage(int slot) -> out.u8(LAST_MESSAGE).i32(slot);
-            case KvQuery.Messages(long after) -> out.u8(MESSAGES).i64(after);
+            case KvQuery.Messages(long after, boolean namesLost) ->
+                    out.u8(namesLost ? MESSAGES_OR_LOST : MESSAGES).i64(after);
             case KvQuery.Events(long after) -> out.u8(EVENTS).i64(after);
             case KvQuery.Follow(Bytes key, WatchRequest request) ->
                     request.write(out.u8(FOLLOW).bytes(key));
@@ -169,6 +171,7 @@ public final class QueryCodec {
                     case RANDOM -> new KvQuery.Random(vshards(in), in.i64(), database(in));
                     case LAST_MESSAGE -> new KvQuery.LastMessage(in.i32());
                     case MESSAGES -> new KvQuery.Messages(in.i64());
+                    case MESSAGES_OR_LOST -> new KvQuery.Messages(in.i64(), /* namesLost= */ true);
                     case EVENTS -> new KvQuery.Events(in.i64());
                     case FOLLOW -> new KvQuery.Follow(in.bytes(), WatchRequest.read(in));
                     case CHANGES -> new KvQuery.Changes(in.bytes(), in.i64());

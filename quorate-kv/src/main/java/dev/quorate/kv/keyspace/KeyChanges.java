@@ -25,15 +25,21 @@ public final class KeyChanges {
     /// Small, because a node may have a thousand groups.
     private static final int BYTES_MAX = 64 << 10;
 
-    /// Events and messages that a node follows are kept for this long, up to this size.
-    private static final long BURST_MICROS = 2_000_000;
+    /// Size of the events, and of the messages, that are kept for nodes that follow them.
+    public static final int BURST_BYTES_MAX = 32 << 20;
 
-    private static final int BURST_BYTES_MAX = 32 << 20;
+    /// What one node has read is kept for this long for the others.
+    private static final long READ_MICROS = 2_000_000;
 
-    private KeyHistory history = new KeyHistory(0, BYTES_MAX);
-    private Recent changes = new Recent(history.recent());
-    private Recent events = new Recent(0, BYTES_MAX);
-    private Recent messages = new Recent(0, ChangeHistory.BYTES_MAX);
+    /// What no node has read is kept until none has asked for this long.
+    private static final long UNASKED_MICROS = 30_000_000;
+
+    private final int burstBytesMax;
+    private KeyHistory history;
+    private Recent changes;
+    private Recent events;
+    private Recent messages;
+    private LostChannels lost;
     private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
     private long index;
     private long stampMicros;
@@ -51,18 +57,21 @@ public final class KeyChanges {
 
         private boolean isFollowed;
 
-        Recent(long appliedIndex, int usualBytes) {
-            this.history = new ChangeHistory(appliedIndex, BURST_BYTES_MAX);
-            this.usualBytes = usualBytes;
-        }
+        /// The index after which the last query has asked.
+        private long readIndex;
 
-        Recent(ChangeHistory history) {
+        /// Log time of the first write since that query; 0 before it.
+        private long unaskedMicros;
+
+        Recent(ChangeHistory history, int usualBytes) {
             this.history = history;
-            this.usualBytes = Integer.MAX_VALUE;
+            this.usualBytes = usualBytes;
         }
 
         Bytes after(long index, long applied) {
             isFollowed = true;
+            readIndex = index;
+            unaskedMicros = 0;
             return history.after(index, null, applied).encode();
         }
 
@@ -77,16 +86,36 @@ public final class KeyChanges {
                 }
             }
             unwritten.clear();
-            history.dropBefore(isFollowed ? nowMicros - BURST_MICROS : Long.MAX_VALUE, usualBytes);
+            unaskedMicros = unaskedMicros == 0 ? nowMicros : unaskedMicros;
+            isFollowed &= nowMicros - unaskedMicros < UNASKED_MICROS;
+            if (isFollowed) {
+                history.dropBefore(nowMicros - READ_MICROS, readIndex, usualBytes);
+            } else {
+                history.dropBefore(Long.MAX_VALUE, Long.MAX_VALUE, usualBytes);
+            }
         }
+    }
+
+    public KeyChanges() {
+        this(BURST_BYTES_MAX);
+    }
+
+    /// @param burstBytesMax in the place of [#BURST_BYTES_MAX]
+    public KeyChanges(int burstBytesMax) {
+        this.burstBytesMax = burstBytesMax;
+        begin(0);
     }
 
     /// Starts again: the changes up to an index are not known.
     public void begin(long appliedIndex) {
         history = new KeyHistory(appliedIndex, BYTES_MAX);
-        changes = new Recent(history.recent());
-        events = new Recent(appliedIndex, BYTES_MAX);
-        messages = new Recent(appliedIndex, ChangeHistory.BYTES_MAX);
+        changes = new Recent(history.recent(), Integer.MAX_VALUE);
+        events = new Recent(new ChangeHistory(appliedIndex, burstBytesMax), BYTES_MAX);
+        lost = new LostChannels(appliedIndex);
+        messages =
+                new Recent(
+                        new ChangeHistory(appliedIndex, burstBytesMax, lost::add),
+                        ChangeHistory.BYTES_MAX);
     }
 
     /// The following changes belong to this entry.
@@ -212,7 +241,11 @@ public final class KeyChanges {
             case KvQuery.Follow(Bytes key, WatchRequest request) ->
                     history.next(key, request, applied).encode();
             case KvQuery.Events(long after) -> events.after(after, applied);
-            case KvQuery.Messages(long after) -> messages.after(after, applied);
+            case KvQuery.Messages(long after, boolean namesLost) -> {
+                Bytes kept = messages.after(after, applied);
+                long begins = messages.history.begins();
+                yield namesLost && after < begins ? lost.between(after, begins).encode() : kept;
+            }
             case KvQuery.LastMessage _ ->
                     ReplyCodec.encode(new Reply.Int(messages.history.latest()));
             default -> null;

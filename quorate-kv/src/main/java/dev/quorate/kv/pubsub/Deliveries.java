@@ -21,9 +21,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back the reply to a command that has published, until every node with subscribers has
-/// delivered its messages, or for a second. So later messages cannot overtake them through another
-/// group, and publishers cannot outrun the nodes. All waiting commands share each round of
-/// questions. Thread-safe.
+/// delivered its messages and their subscribers have room for more, or until the nodes have made no
+/// progress for a second. So later messages cannot overtake them through another group, and
+/// publishers cannot outrun the nodes. All waiting commands share each round of questions.
+/// Thread-safe.
 public final class Deliveries {
     private static final long WAIT_NANOS = 1_000_000_000;
     private static final long PAUSE_NANOS_MIN = 200_000;
@@ -42,7 +43,8 @@ public final class Deliveries {
     private final class Waiter {
         final CompletableFuture<Map<Destination, Long>> done = new CompletableFuture<>();
         final Map<Destination, Long> receivers = new LinkedHashMap<>();
-        final long endNanos = cluster.scheduler().nanos() + WAIT_NANOS;
+        long endNanos = cluster.scheduler().nanos() + WAIT_NANOS;
+        long delivered = Long.MAX_VALUE;
         final int slot;
         final GroupId group;
         final boolean countsAllNodes;
@@ -148,10 +150,21 @@ public final class Deliveries {
                             most,
                             column(counted, Objects.requireNonNull(positions.get(channel))).sum()));
             long delivered = column(answers, groups.indexOf(waiter.group)).min().orElseThrow();
-            boolean isDone =
+            boolean isThere =
                     delivered == Long.MAX_VALUE
-                            || delivered >= waiter.lastIndex().getNow(Long.MAX_VALUE)
-                            || cluster.scheduler().nanos() - waiter.endNanos >= 0;
+                            || delivered >= waiter.lastIndex().getNow(Long.MAX_VALUE);
+            if (!isThere && delivered > waiter.delivered && waiter.lastIndex().isDone()) {
+                waiter.endNanos = cluster.scheduler().nanos() + WAIT_NANOS;
+            }
+            waiter.delivered = delivered;
+            boolean isCongested =
+                    waiter.receivers.keySet().stream()
+                            .map(channel ->
+                                    Objects.requireNonNull(positions.get(channel))
+                                            + positions.size())
+                            .anyMatch(position -> column(answers, position).sum() > 0);
+            boolean isDone =
+                    (isThere && !isCongested) || cluster.scheduler().nanos() - waiter.endNanos >= 0;
             return isDone && waiter.done.complete(waiter.receivers);
         });
     }

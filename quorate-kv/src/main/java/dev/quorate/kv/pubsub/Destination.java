@@ -10,6 +10,7 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,18 @@ public record Destination(Topic topic, Bytes channel) {
                 ? null
                 : new Destination(
                         spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL, call.words().get(1));
+    }
+
+    /// Size of the messages of a command or of `EXEC`; those of scripts are not known.
+    public static long bytesOf(KvWrite.Step step) {
+        long bytes = 0;
+        for (KvWrite.Step command : StepKeys.commandsOf(step)) {
+            if (of(command) != null) {
+                bytes +=
+                        Objects.requireNonNull(StepKeys.callOf(command)).words().getLast().length();
+            }
+        }
+        return bytes;
     }
 
     /// The reply to a command or to `EXEC`, with the number of receivers for each message.

@@ -43,6 +43,19 @@ public record KeyspaceEvents(String text) {
         return new KeyspaceEvents(text.toString().replace(ALL, "A"));
     }
 
+    /// Whether a subscription may receive events.
+    static boolean mayReach(Topic topic, Bytes name) {
+        String start = "__key";
+        for (int i = 0; i < start.length(); i++) {
+            if (i == name.length() || name.at(i) != start.charAt(i)) {
+                return topic == Topic.PATTERN
+                        && i < name.length()
+                        && "*?[\\".indexOf(name.at(i)) >= 0;
+            }
+        }
+        return topic != Topic.SHARD_CHANNEL;
+    }
+
     /// Passes on the messages about a change.
     void visit(Change change, Receiver receiver) {
         boolean hasAll = text.startsWith("A");

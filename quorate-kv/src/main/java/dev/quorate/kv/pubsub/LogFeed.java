@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class LogFeed {
     private final LongFunction<KvQuery> query;
     private final Receiver receiver;
     private final Runnable lost;
+    private final Consumer<GroupId> behind;
     private final Map<GroupId, Watch> watches = new TreeMap<>();
 
     /// Where to continue with groups that are not watched now; -1 if that is not known yet. Other
@@ -50,7 +52,14 @@ final class LogFeed {
 
     /// @param query asks for what follows after an index
     /// @param lost called when something was missed, because this node was too slow
-    LogFeed(Cluster cluster, LongFunction<KvQuery> query, Receiver receiver, Runnable lost) {
+    /// @param behind called while a group has more than one reply can carry
+    LogFeed(
+            Cluster cluster,
+            LongFunction<KvQuery> query,
+            Receiver receiver,
+            Runnable lost,
+            Consumer<GroupId> behind) {
+        this.behind = behind;
         this.cluster = cluster;
         this.query = query;
         this.receiver = receiver;
@@ -107,11 +116,10 @@ final class LogFeed {
     /// Follows a group from its present position. If it has no leader, the position of any replica
     /// is taken, which is not later.
     private CompletableFuture<Void> begin(long started, GroupId group, VShardId vshard) {
-        return position(vshard, ReadLevel.LINEARIZABLE, Reach.FORWARD)
-                .thenCompose(index ->
-                        index >= 0
-                                ? CompletableFuture.completedFuture(index)
-                                : position(vshard, ReadLevel.LOCAL, Reach.HERE))
+        return position(vshard, ReadLevel.LOCAL, Reach.HERE)
+                .thenCompose(own ->
+                        position(vshard, ReadLevel.LINEARIZABLE, Reach.FORWARD)
+                                .thenApply(index -> index >= 0 ? index : own))
                 .thenAccept(index -> {
                     if (index >= 0) {
                         follow(started, group, index);
@@ -129,9 +137,10 @@ final class LogFeed {
         }
     }
 
-    /// The last applied index; -1 if there is no answer.
+    /// The last applied index; -1 if there is no answer. From this query on, the replica keeps a
+    /// burst for the feed.
     private CompletableFuture<Long> position(VShardId vshard, ReadLevel level, Reach reach) {
-        Bytes any = QueryCodec.encode(new KvQuery.Exists(List.of()));
+        Bytes any = QueryCodec.encode(query.apply(-1));
         return cluster.shards()
                 .ask(vshard, any, level, POSITION, reach)
                 .handle((outcome, _) ->
@@ -145,7 +154,10 @@ final class LogFeed {
         Watch watch =
                 Watch.start(
                         new GroupLog(
-                                cluster, group, index -> QueryCodec.encode(query.apply(index))),
+                                cluster,
+                                group,
+                                index -> QueryCodec.encode(query.apply(index)),
+                                () -> behind.accept(group)),
                         after,
                         change -> receiver.received(group, change),
                         cluster.scheduler());

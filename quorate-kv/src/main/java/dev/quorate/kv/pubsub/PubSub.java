@@ -9,6 +9,7 @@ import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,22 +36,41 @@ public final class PubSub {
     private final Map<Topic, Map<Bytes, Set<Subscriber>>> subscribers = new EnumMap<>(Topic.class);
     private final SubscriberNodes nodes;
     private final Deliveries deliveries;
+    private final Backpressure backpressure;
     private KeyspaceEvents events = KeyspaceEvents.NONE;
 
     /// Number of clients whose subscription has begun but is not confirmed.
     private int joining;
 
-    /// How often messages were lost.
+    /// How often messages of unknown channels were lost.
     private long losses;
+
+    /// How often events were lost.
+    private long eventLosses;
 
     public PubSub(Cluster cluster) {
         this.cluster = cluster;
-        messages = new LogFeed(cluster, KvQuery.Messages::new, this::published, this::lost);
-        keyChanges = new LogFeed(cluster, KvQuery.Events::new, this::keyChanged, this::lost);
+        backpressure = new Backpressure(cluster.scheduler());
+        nodes = new SubscriberNodes(cluster, this);
+        // publishers wait for their messages, but other writers not for their events
+        messages =
+                new LogFeed(
+                        cluster,
+                        after ->
+                                new KvQuery.Messages(after, cluster.version() >= ClusterVersion.V4),
+                        this::published,
+                        this::lost,
+                        _ -> {});
+        keyChanges =
+                new LogFeed(
+                        cluster,
+                        KvQuery.Events::new,
+                        this::keyChanged,
+                        this::eventsLost,
+                        nodes::pause);
         for (Topic topic : Topic.values()) {
             subscribers.put(topic, new LinkedHashMap<>());
         }
-        nodes = new SubscriberNodes(cluster, this);
         deliveries = new Deliveries(cluster, nodes);
     }
 
@@ -64,10 +84,16 @@ public final class PubSub {
         return deliveries;
     }
 
+    /// Slows down writers.
+    public Backpressure backpressure() {
+        return backpressure;
+    }
+
     List<Long> progress(SubscriberNodes.Progress asked) {
         List<Long> numbers = new ArrayList<>();
         asked.groups().forEach(group -> numbers.add(messages.position(group)));
         asked.channels().forEach(one -> numbers.add(receivers(one.topic(), one.channel())));
+        asked.channels().forEach(one -> numbers.add(congested(one)));
         return numbers;
     }
 
@@ -89,28 +115,39 @@ public final class PubSub {
     /// @return completes when no later message will be missed, and the confirmations are queued
     public CompletableFuture<Void> subscribe(Subscriber client, Topic topic, List<Bytes> names) {
         long lossesBefore;
+        long eventLossesBefore;
         synchronized (this) {
             joining++;
             lossesBefore = losses;
+            eventLossesBefore = eventLosses;
         }
         CompletableFuture<Void> ready = messages.start();
         if (notifies()) {
             ready = CompletableFuture.allOf(ready, keyChanges.start());
         }
         return ready.handle((_, _) -> {
-            add(client, topic, names, lossesBefore);
+            add(client, topic, names, lossesBefore, eventLossesBefore);
             return null;
         });
     }
 
     private synchronized void add(
-            Subscriber client, Topic topic, List<Bytes> names, long lossesBefore) {
+            Subscriber client,
+            Topic topic,
+            List<Bytes> names,
+            long lossesBefore,
+            long eventLossesBefore) {
         joining--;
-        if (losses != lossesBefore) {
+        boolean hasLost =
+                losses != lossesBefore
+                        || (eventLosses != eventLossesBefore
+                                && names.stream()
+                                        .anyMatch(name -> KeyspaceEvents.mayReach(topic, name)));
+        if (hasLost) {
             // the feeds that it waited for were stopped
             client.fail(LOST);
         }
-        if (client.isClosed() || losses != lossesBefore) {
+        if (client.isClosed() || hasLost) {
             stopIfUnused();
             return;
         }
@@ -182,14 +219,26 @@ public final class PubSub {
 
     /// Number of subscriptions on this node that a message reaches.
     public synchronized long receivers(Topic topic, Bytes channel) {
-        long count = subscribers(topic, channel);
-        if (topic == Topic.CHANNEL) {
-            for (Map.Entry<Bytes, Set<Subscriber>> pattern : of(Topic.PATTERN).entrySet()) {
-                boolean matches = new Glob(pattern.getKey()).matches(channel);
-                count += matches ? pattern.getValue().size() : 0;
-            }
-        }
-        return count;
+        return reached(topic, channel).mapToLong(Set::size).sum();
+    }
+
+    private synchronized long congested(Destination to) {
+        return reached(to.topic(), to.channel())
+                .flatMap(Set::stream)
+                .filter(Subscriber::isCongested)
+                .count();
+    }
+
+    /// The subscribers of a channel, and those of each pattern that matches it.
+    private Stream<Set<Subscriber>> reached(Topic topic, Bytes channel) {
+        Stream<Set<Subscriber>> direct = Stream.ofNullable(of(topic).get(channel));
+        return topic != Topic.CHANNEL
+                ? direct
+                : Stream.concat(
+                        direct,
+                        of(Topic.PATTERN).entrySet().stream()
+                                .filter(pattern -> new Glob(pattern.getKey()).matches(channel))
+                                .map(Map.Entry::getValue));
     }
 
     /// Names that have subscribers.
@@ -198,12 +247,17 @@ public final class PubSub {
     }
 
     private void published(GroupId group, Change change) {
-        PublishedMessage message = PublishedMessage.of(change.content());
-        deliver(
-                message.isSharded() ? Topic.SHARD_CHANNEL : Topic.CHANNEL,
-                change.key(),
-                message.content(),
-                true);
+        Bytes message = change.content();
+        Topic topic = PublishedMessage.isSharded(message) ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
+        if (PublishedMessage.isPlaceholder(message)) {
+            lost(topic, change.key());
+        } else {
+            deliver(topic, change.key(), PublishedMessage.of(message).content(), true);
+        }
+    }
+
+    private synchronized void lost(Topic topic, Bytes channel) {
+        reached(topic, channel).flatMap(Set::stream).forEach(client -> client.fail(LOST));
     }
 
     /// @param isHere whether to include subscribers that want only what this node leads
@@ -272,7 +326,19 @@ public final class PubSub {
         }
     }
 
-    /// Messages were missed: clients must subscribe again, as after any lost connection.
+    private synchronized void eventsLost() {
+        eventLosses++;
+        keyChanges.stop(); // the next subscription starts it
+        subscribers.forEach((topic, all) ->
+                all.forEach((name, clients) -> {
+                    if (KeyspaceEvents.mayReach(topic, name)) {
+                        clients.forEach(client -> client.fail(LOST));
+                    }
+                }));
+    }
+
+    /// Messages of unknown channels were missed: all clients must subscribe again, as after any
+    /// lost connection.
     synchronized void lost() {
         losses++;
         messages.stop();

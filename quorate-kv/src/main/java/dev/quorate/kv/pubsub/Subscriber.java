@@ -9,11 +9,16 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Subscriptions of one client, and the messages that its connection has not sent yet.
 /// Subscriptions are changed by [PubSub] only. Thread-safe.
 public final class Subscriber {
+    /// Size of unread messages from which on their publishers wait.
+    private static final long CONGESTED_BYTES = 8L << 20;
+
+    private final AtomicLong unreadBytes = new AtomicLong();
     private final Map<Topic, Set<Bytes>> names = new EnumMap<>(Topic.class);
     private final Queue<List<Reply>> unsent = new ConcurrentLinkedQueue<>();
     private final boolean hasAllKeys;
@@ -56,7 +61,9 @@ public final class Subscriber {
     boolean reset() {
         boolean had = subscriptions > 0;
         subscriptions = 0;
-        unsent.clear();
+        for (List<Reply> message = poll(); message != null; message = poll()) {
+            read(sizeOf(message));
+        }
         return had;
     }
 
@@ -76,6 +83,7 @@ public final class Subscriber {
 
     /// Queues a message.
     void send(List<Reply> message) {
+        unreadBytes.addAndGet(sizeOf(message));
         unsent.add(message);
         wake.run();
     }
@@ -83,6 +91,21 @@ public final class Subscriber {
     /// The next message to send; null if there is none.
     public @Nullable List<Reply> poll() {
         return unsent.poll();
+    }
+
+    /// What a message counts for until it is [#read].
+    public static long sizeOf(List<Reply> message) {
+        return message.stream().mapToLong(Reply::sizeBytes).sum();
+    }
+
+    /// Polled messages of this size have left the node.
+    public void read(long bytes) {
+        unreadBytes.addAndGet(-bytes);
+    }
+
+    /// Whether so many messages wait for the client that their publishers must wait, too.
+    public boolean isCongested() {
+        return !closed && unreadBytes.get() > CONGESTED_BYTES;
     }
 
     /// Messages were lost, so the client must be disconnected.

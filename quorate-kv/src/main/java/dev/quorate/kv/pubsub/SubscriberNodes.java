@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// Asks all running nodes about their subscribers. A node that does not answer within a second has
@@ -31,7 +33,8 @@ public final class SubscriberNodes {
                     (out, all) -> Formats.writeAll(out, all, out::i64),
                     in -> Formats.readAll(in, BytesReader::i64));
 
-    /// Asks for the last delivered log index of each group, and then the receivers of each channel.
+    /// Asks for the last delivered log index of each group, and then the receivers of each channel,
+    /// and then how many of these are congested.
     record Progress(List<GroupId> groups, List<Destination> channels) {}
 
     /// Asks for the numbers of subscribers.
@@ -51,6 +54,8 @@ public final class SubscriberNodes {
 
     private final Cluster cluster;
     private final Local<Progress, List<Long>> progress;
+    private final Local<List<Long>, List<Long>> pause;
+    private final Set<GroupId> pausing = ConcurrentHashMap.newKeySet();
     private final Local<Subscriptions, List<Map.Entry<Bytes, Long>>> subscriptions;
 
     SubscriberNodes(Cluster cluster, PubSub own) {
@@ -80,9 +85,18 @@ public final class SubscriberNodes {
                                         Formats.readAll(
                                                 in, one -> Map.entry(one.bytes(), one.i64()))),
                         own::subscriptions);
+        pause =
+                new Local<>(
+                        "quorate.kv.pause",
+                        NUMBERS,
+                        NUMBERS,
+                        groups -> {
+                            groups.forEach(group -> own.backpressure().pause(new GroupId(group)));
+                            return List.of();
+                        });
         Queries queries = cluster.queries();
         if (queries != null) {
-            queries.replace(progress, subscriptions);
+            queries.replace(progress, subscriptions, pause);
         }
     }
 
@@ -101,6 +115,20 @@ public final class SubscriberNodes {
     /// The answers of the nodes, that of this one first.
     List<List<Long>> progress(Progress asked) {
         return ask(progress, asked);
+    }
+
+    /// Asks all nodes to slow down the writers of a group. Does not block.
+    void pause(GroupId group) {
+        if (pausing.add(group)) {
+            cluster.scheduler()
+                    .spawn(() -> {
+                        try {
+                            ask(pause, List.of(group.value()));
+                        } finally {
+                            pausing.remove(group);
+                        }
+                    });
+        }
     }
 
     /// The subscribers by name.

@@ -8,6 +8,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.pubsub.Backpressure;
 import dev.quorate.kv.pubsub.Destination;
 import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.route.CommandOrder;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one connection on the cluster. The only layer that retries them. Owned
@@ -60,6 +62,7 @@ final class ShardCommands {
     private final ShardRoute route;
     private final Executor loop;
     private final Supplier<LargeReservation> reservations;
+    private final Backpressure backpressure;
     private final ShardOrder<Part> order = new ShardOrder<>(this::send);
     private boolean isRetryPlanned;
 
@@ -76,6 +79,7 @@ final class ShardCommands {
         this.dispatcher = dispatcher;
         this.route = dispatcher.route();
         this.loop = loop;
+        backpressure = dispatcher.clients().pubSub().backpressure();
     }
 
     /// A whole request, or a part of one.
@@ -411,7 +415,7 @@ final class ShardCommands {
         if (batched == 0) {
             Request request = new Request();
             request.parts.add(first);
-            await(request, first.start(request::published), List::of);
+            await(request, () -> first.start(request::published), List::of);
         }
         return Math.max(1, batched);
     }
@@ -441,7 +445,7 @@ final class ShardCommands {
         }
         await(
                 request,
-                route.transact(requests, Reply.Sequence::new, request::published),
+                () -> route.transact(requests, Reply.Sequence::new, request::published),
                 whole ->
                         whole instanceof Reply.Sequence(List<Reply> replies)
                                 ? replies
@@ -465,32 +469,57 @@ final class ShardCommands {
         Consumer<WriteTimes> measured = times -> parts.forEach(part -> part.request.accept(times));
         await(
                 request,
-                route.write(first.plan.slot(), batch.entry(), measured, request::published),
+                () -> route.write(first.plan.slot(), batch.entry(), measured, request::published),
                 batch::replies);
         return parts.size();
     }
 
     private void await(
-            Request request, CompletableFuture<Reply> sent, Function<Reply, List<Reply>> split) {
+            Request request,
+            Supplier<CompletableFuture<Reply>> send,
+            Function<Reply, List<Reply>> split) {
+        long bytes = 0;
+        for (Part part : request.parts) {
+            bytes += part.isWrite ? Destination.bytesOf(part.plan.step()) : 0;
+        }
+        long messageBytes = bytes;
+        CompletableFuture<Reply> sent =
+                messageBytes == 0
+                        ? send.get()
+                        : backpressure.admit(messageBytes).thenCompose(_ -> send.get());
         for (Part part : request.parts) {
             part.request.underWay(sent, !part.isWrite);
         }
         var _ =
                 sent.whenComplete((reply, failure) -> {
                     Consumer<Map<Destination, Long>> end =
-                            receivers ->
-                                    loop.execute(() ->
-                                            ended(
-                                                    request,
-                                                    orUnknown(reply, failure),
-                                                    split,
-                                                    receivers));
+                            receivers -> {
+                                backpressure.delivered(messageBytes);
+                                loop.execute(() ->
+                                        ended(
+                                                request,
+                                                orUnknown(reply, failure),
+                                                split,
+                                                receivers));
+                            };
+                    long pauseNanos = backpressure.pauseNanos(() -> writtenGroups(request));
                     if (request.hasPublished) {
                         var _ = delivered(request.parts).thenAccept(end);
+                    } else if (pauseNanos > 0) {
+                        route.scheduler().after(pauseNanos, () -> end.accept(Map.of()));
                     } else {
                         end.accept(Map.of());
                     }
                 });
+    }
+
+    private Stream<GroupId> writtenGroups(Request request) {
+        List<GroupId> owners = dispatcher.view().groupOfVShard();
+        return request.parts.stream()
+                .filter(part -> part.isWrite)
+                .flatMap(part -> vshardsOf(part.plan).stream())
+                .filter(vshard -> vshard >= 0 && vshard < owners.size())
+                .map(owners::get);
     }
 
     private CompletableFuture<Map<Destination, Long>> delivered(List<Part> parts) {

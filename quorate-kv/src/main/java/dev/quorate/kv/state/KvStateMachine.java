@@ -66,7 +66,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
     private final GroupId group;
     private final int sweepMax;
     private final @Nullable StateFile file;
-    private final KeyChanges changes = new KeyChanges();
+    private final KeyChanges changes;
     private final KeyExport export;
     private Keyspace keys;
     private Writes writes;
@@ -85,15 +85,21 @@ public final class KvStateMachine implements TransactionalStateMachine {
     /// @param engineReference closed together with this state machine
     /// @param files directory for state files, used by engines without persistence; null for none
     public KvStateMachine(EngineReference engineReference, GroupId group, @Nullable Disk files) {
-        this(engineReference, group, files, SWEEP_MAX);
+        this(engineReference, group, files, SWEEP_MAX, KeyChanges.BURST_BYTES_MAX);
     }
 
     /// Opens the group's keys with smaller steps of clean-up, so that a simulator reaches every
     /// stage with few keys.
     ///
     /// @param sweepMax rows that one entry removes; equal on all replicas
+    /// @param burstBytesMax see [KeyChanges#BURST_BYTES_MAX]
     public KvStateMachine(
-            EngineReference engineReference, GroupId group, @Nullable Disk files, int sweepMax) {
+            EngineReference engineReference,
+            GroupId group,
+            @Nullable Disk files,
+            int sweepMax,
+            int burstBytesMax) {
+        changes = new KeyChanges(burstBytesMax);
         this.sweepMax = sweepMax;
         this.engineReference = engineReference;
         this.engine = engineReference.buffered();

@@ -63,6 +63,7 @@ class CodecTest {
                     new KvQuery.Page(VSHARDS, A, 5, 10, B, A, Database.FIRST),
                     new KvQuery.Page(VSHARDS, A, 5, 10, B, A, new Database(15)),
                     new KvQuery.LastMessage(7),
+                    new KvQuery.Messages(7, true),
                     new KvQuery.Random(VSHARDS, -1, new Database(1)),
                     new KvQuery.RunScript(
                             new ScriptCall(7, B, List.of(), List.of(B), 5, Bytes.EMPTY)),

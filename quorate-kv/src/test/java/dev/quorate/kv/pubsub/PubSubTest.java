@@ -9,11 +9,13 @@ import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -146,6 +148,47 @@ class PubSubTest {
         subscribed.join();
         assertThat(client.failure()).contains("too slow");
         assertThat(pubSub.names(Topic.CHANNEL)).isEmpty();
+    }
+
+    @Test
+    void aSubscriberThatReadsGetsABurstOfLargeMessages() throws Exception {
+        String large = "x".repeat(1_000_000);
+        subscriber.call("SUBSCRIBE a");
+        // more than the limit for a client that does not read, at once
+        publisher.callWith(
+                "EVAL", "for i = 1, 15 do redis.call('publish', 'a', ARGV[1]) end", "0", large);
+        for (int i = 0; i < 15; i++) {
+            assertThat(subscriber.read()).hasSize("[message, a, ]".length() + large.length());
+        }
+        assertThat(subscriber.call("PING")).isEqualTo("[pong, ]");
+    }
+
+    @Test
+    void largeMessagesWaitForEarlierOnesAndWritersForAGroupThatANodeIsBehind() {
+        Backpressure pressure = new Backpressure(cluster.scheduler());
+        assertThat(pressure.admit(9 << 20)).isDone();
+        CompletableFuture<Void> second = pressure.admit(1 << 20);
+        assertThat(pressure.admit(100)).isDone();
+        assertThat(second).isNotDone();
+        pressure.delivered(9 << 20);
+        assertThat(second).isDone();
+
+        long before = cluster.scheduler().nanos();
+        pressure.pause(new GroupId(1));
+        long pauseNanos = pressure.pauseNanos(() -> Stream.of(new GroupId(1)));
+        assertThat(pauseNanos + cluster.scheduler().nanos() - before)
+                .isGreaterThanOrEqualTo(20_000_000);
+        assertThat(pressure.pauseNanos(() -> Stream.of(new GroupId(2)))).isZero();
+    }
+
+    @Test
+    void lostEventsConcernOnlySubscriptionsThatMayMatchThem() {
+        assertThat(
+                        Stream.of("*", "__keyevent@0__:*", "_?key*", "news*", "__k", "__x*")
+                                .filter(name ->
+                                        KeyspaceEvents.mayReach(Topic.PATTERN, Bytes.utf8(name))))
+                .containsExactly("*", "__keyevent@0__:*", "_?key*");
+        assertThat(KeyspaceEvents.mayReach(Topic.CHANNEL, Bytes.utf8("*"))).isFalse();
     }
 
     /// Each message is compared with every pattern.

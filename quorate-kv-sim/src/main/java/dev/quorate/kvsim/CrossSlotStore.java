@@ -37,6 +37,7 @@ final class CrossSlotStore extends SimProgram {
     private final CrossSlotMix mix;
     private final MessageClients messages;
     private final BurstClients bursts;
+    private final PlainPipelines pipelines;
     private final StoreMachine.Sizes sizes;
     private final CommandOrder order;
     private final int pipelineMax;
@@ -57,6 +58,7 @@ final class CrossSlotStore extends SimProgram {
         database = random.chance(0.3) ? 1 : 0;
         messages = new MessageClients(this, this::connect, isCalm);
         bursts = new BurstClients(this, this::connect);
+        pipelines = new PlainPipelines(this, this::connect);
         mix = new CrossSlotMix(random, large == null ? _ -> true : large::allows);
         sizes =
                 new StoreMachine.Sizes(
@@ -71,6 +73,8 @@ final class CrossSlotStore extends SimProgram {
         }
         if (isCalm && random.nextBoolean()) {
             repeat(Duration.ofMillis(100), bursts::act);
+        } else if (isCalm && order == CommandOrder.CONNECTION) {
+            repeat(Duration.ofMillis(200), pipelines::act);
         }
         for (int left = 2 + random.nextInt(3); left > 0; left--) {
             callers.add(new Caller());
@@ -193,7 +197,8 @@ final class CrossSlotStore extends SimProgram {
     int inFlight() {
         return callers.stream().mapToInt(caller -> caller.pending.size()).sum()
                 + messages.inFlight()
-                + bursts.inFlight();
+                + bursts.inFlight()
+                + pipelines.inFlight();
     }
 
     @Override
@@ -201,6 +206,7 @@ final class CrossSlotStore extends SimProgram {
         callers.forEach(Caller::receive);
         messages.receive();
         bursts.receive();
+        pipelines.receive();
     }
 
     @Override

@@ -38,6 +38,8 @@ public final class KeyTransactions {
     private final Scheduler scheduler;
     private final Duration deadline;
     private final ScriptReach scripts;
+    private final PipelineMerger reads;
+    private final PipelineMerger writes;
 
     public KeyTransactions(
             TransactionRunner runner, Scheduler scheduler, Duration deadline, ScriptReach scripts) {
@@ -45,6 +47,8 @@ public final class KeyTransactions {
         this.scheduler = scheduler;
         this.deadline = deadline;
         this.scripts = scripts;
+        reads = new PipelineMerger(all -> runAsOne(all, () -> {}), scheduler);
+        writes = new PipelineMerger(all -> runAsOne(all, () -> {}), scheduler);
     }
 
     /// Executes consecutive requests of a connection, in order.
@@ -54,7 +58,18 @@ public final class KeyTransactions {
     /// @return the replies to the first requests, at least one; the others were not executed. Fails
     ///   as [TransactionRunner#run]
     public CompletableFuture<List<Reply>> run(List<SlotRequest> requests, Runnable published) {
-        boolean isRead = requests.stream().map(SlotRequest::step).allMatch(StepKeys::isReadOnly);
+        return PipelineMerger.accepts(requests, scripts)
+                ? (isRead(requests) ? reads : writes).run(requests)
+                : runAsOne(requests, published);
+    }
+
+    private static boolean isRead(List<SlotRequest> requests) {
+        return requests.stream().map(SlotRequest::step).allMatch(StepKeys::isReadOnly);
+    }
+
+    private CompletableFuture<List<Reply>> runAsOne(
+            List<SlotRequest> requests, Runnable published) {
+        boolean isRead = isRead(requests);
         var first = start(requests, isRead ? Mode.READ : Mode.SHARED, /* isLarge= */ false);
         CompletableFuture<List<Reply>> replies = GivingUp.on(first, new CompletableFuture<>());
         var _ =

@@ -189,7 +189,14 @@ public final class QueryCodec {
     }
 
     private static Database database(BytesReader in) {
-        return in.hasMore() ? new Database(in.below(Database.COUNT)) : Database.FIRST;
+        if (!in.hasMore()) {
+            return Database.FIRST;
+        }
+        Database database = new Database(in.below(Database.COUNT));
+        if (database.isFirst()) {
+            throw new MalformedBytes("a query that names database 0");
+        }
+        return database;
     }
 
     static VShardSet vshards(BytesReader in) {

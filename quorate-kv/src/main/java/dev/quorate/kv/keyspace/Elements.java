@@ -13,10 +13,14 @@ public final class Elements {
     /// The reply to a command on a key of another type.
     public static final Reply WRONG_TYPE = wrongType().reply();
 
-    /// Most elements that one command moves or stores, besides those in its arguments.
+    /// Most elements that one command moves or stores, besides those in its arguments, before
+    /// cluster version 4. From then on, the limits of the entry apply beyond this number.
     public static final int MOVED_MAX = 100_000;
 
     private static final long MOVED_BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
+
+    /// About the steps for storing an element.
+    private static final long STORED_STEPS = 25;
 
     private final Keyspace keys;
 
@@ -41,8 +45,14 @@ public final class Elements {
     }
 
     /// Refuses to write more elements than one command may.
-    public static void checkMoved(long count) {
-        if (count > MOVED_MAX) {
+    public void checkMoved(long count) {
+        if (count <= MOVED_MAX) {
+            return;
+        }
+        if (keys.semantics().honoursCounts()) {
+            // before the writes, whose rows stay in memory
+            keys.work().checkRoom(count * STORED_STEPS);
+        } else {
             throw new LimitExceeded(
                     "ERR this command can move or store at most " + MOVED_MAX + " elements");
         }
@@ -90,8 +100,8 @@ public final class Elements {
         }
 
         /// For elements that the command will write.
-        public boolean addMoved(Bytes item) {
-            checkMoved(items.size() + 1L);
+        public boolean addMoved(Elements limits, Bytes item) {
+            limits.checkMoved(items.size() + 1L);
             if (bytes + Reply.HEADER_BYTES + item.length() > MOVED_BYTES_MAX) {
                 throw new LimitExceeded(
                         "ERR this command can move or store at most " + MOVED_BYTES_MAX + " bytes");
@@ -100,9 +110,9 @@ public final class Elements {
         }
 
         /// For elements that have a value besides their name.
-        public boolean addMoved(Bytes name, Bytes value) {
+        public boolean addMoved(Elements limits, Bytes name, Bytes value) {
             bytes += value.length();
-            return addMoved(name);
+            return addMoved(limits, name);
         }
 
         public Reply reply() {

@@ -28,8 +28,8 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V4;
     }
 
-    /// Whether large collections get a [RankIndex], and commands use it for ranks, ranges and
-    /// uniform random elements.
+    /// Whether large collections get a [RankIndex], and commands use it for ranks, ranges, cursors
+    /// and uniform random elements.
     public boolean indexesCollections() {
         return version >= ClusterVersion.V4;
     }

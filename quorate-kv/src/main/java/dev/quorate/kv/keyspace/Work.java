@@ -163,7 +163,12 @@ public final class Work {
                             + keptBytesMax
                             + " bytes: divide it into smaller ones");
         }
-        if (left < 0) {
+        checkRoom(0);
+    }
+
+    /// @throws LimitExceeded if fewer steps are left
+    void checkRoom(long steps) {
+        if (left < steps) {
             throw new LimitExceeded(
                     "ERR too much work for one command, script or transaction: divide it into"
                             + " smaller ones");

@@ -102,6 +102,7 @@ final class ElementCopy {
 
     private List<Element> elements(Cell part) {
         List<Element> found = new ArrayList<>();
+        Elements limits = new Elements(keys);
         Elements.Collected size = new Elements.Collected();
         keys.visitFields(
                 from,
@@ -111,7 +112,7 @@ final class ElementCopy {
                     if (isInUse(name, value)) {
                         found.add(new Element(name, value));
                     }
-                    return size.addMoved(name, value);
+                    return size.addMoved(limits, name, value);
                 });
         return found;
     }

@@ -10,9 +10,11 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Visits the fields of a hash by name, a limited number at a time. Cursors are as in [KeyPages].
+/// Visits the fields of a hash by name, a limited number at a time. Cursors are as in [KeyPages],
+/// or [IndexedCursors].
 public final class HashPages {
     private static final int MARK_BYTES_MAX = 16 << 10;
     private static final int SEARCHED_ROWS_MAX = 100_000;
@@ -49,14 +51,15 @@ public final class HashPages {
         int[] rows = {0};
         Bytes[] last = {Bytes.EMPTY};
         boolean[] isFull = {false};
-        boolean[] hasMore = {false};
+        Bytes[] next = new Bytes[2];
         keys.visitFields(
                 page.key(),
                 hash,
                 page.mark() == 0 ? Bytes.EMPTY : start(page, hash),
                 (name, value) -> {
                     if (isFull[0]) {
-                        hasMore[0] = true;
+                        next[0] = name;
+                        next[1] = value;
                         return false;
                     }
                     keys.work().bytes((long) page.pattern().length() * name.length());
@@ -72,8 +75,16 @@ public final class HashPages {
                     isFull[0] = ++rows[0] >= page.rowsMax() || bytes[0] >= PAGE_BYTES;
                     return true;
                 });
-        if (!hasMore[0]) {
+        if (next[0] == null) {
             return 0;
+        }
+        if (keys.semantics().indexesCollections()) {
+            IndexedCursors cursors = new IndexedCursors(keys, page.key(), hash);
+            if (cursors.isIndexed()) {
+                long cursor = cursors.of(next[0], next[1]);
+                marks.put(position(hash, cursor), next[0]);
+                return cursor;
+            }
         }
         long mark = KeyPage.mark(last[0]);
         marks.put(position(hash, mark), last[0]);
@@ -88,11 +99,19 @@ public final class HashPages {
         return keys.semantics().scansScoresAsText() ? Reply.text(score.text()) : score;
     }
 
-    /// The name after the marked one. If that was deleted, or is too far to be found, the hash is
-    /// visited again, so that no field is missed. In log entries it is never too far: only the
-    /// limit of their work applies.
+    /// The name at which a cursor continues. If the marked one was deleted, or is too far to be
+    /// found, the hash is visited again, so that no field is missed. In log entries it is never too
+    /// far: only the limit of their work applies.
     private Bytes start(KvQuery.HashPage page, Cell hash) {
         @Nullable Bytes marked = marks.get(position(hash, page.mark()));
+        if (IndexedCursors.isOne(page.mark()) && keys.semantics().indexesCollections()) {
+            long rowsMax = keys.work().isLimited() ? Long.MAX_VALUE : SEARCHED_ROWS_MAX;
+            return marked != null
+                    ? marked
+                    : Objects.requireNonNullElse(
+                            new IndexedCursors(keys, page.key(), hash).find(page.mark(), rowsMax),
+                            Bytes.EMPTY);
+        }
         if (marked != null) {
             return KeyPage.after(marked);
         }

@@ -13,6 +13,7 @@ import java.util.List;
 /// Offsets count from the end of the list at which the search begins.
 final class ListRemoval {
     private final Keyspace keys;
+    private final Elements elements;
     private final Bytes key;
     private final Cell list;
     private final boolean isBack;
@@ -23,6 +24,7 @@ final class ListRemoval {
     /// @param isBack whether the search begins at the tail
     ListRemoval(Keyspace keys, Bytes key, Cell list, boolean isBack) {
         this.keys = keys;
+        this.elements = new Elements(keys);
         this.key = key;
         this.list = list;
         this.isBack = isBack;
@@ -79,7 +81,7 @@ final class ListRemoval {
                 to,
                 (offset, value) ->
                         (offset < removed.length() && removed.get((int) offset))
-                                || moved.addMoved(value));
+                                || moved.addMoved(elements, value));
     }
 
     private void write(long from, List<Bytes> values) {
@@ -89,7 +91,6 @@ final class ListRemoval {
     }
 
     private void clear(long from, long to) {
-        Elements elements = new Elements(keys);
         for (long offset = from; offset < to; offset++) {
             keys.removeField(key, list, Lists.name(position(offset)));
             elements.checkTaken(offset - from);

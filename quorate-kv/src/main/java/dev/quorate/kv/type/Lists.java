@@ -361,7 +361,7 @@ public final class Lists {
             if (keys.semantics().honoursCounts()) {
                 taken.add(value == null ? Bytes.EMPTY : value);
             } else {
-                taken.addMoved(value == null ? Bytes.EMPTY : value);
+                taken.addMoved(elements, value == null ? Bytes.EMPTY : value);
             }
         }
         for (long i = 0; i < count; i++) {
@@ -473,7 +473,7 @@ public final class Lists {
     /// All elements from a position on, if they are few enough to be written again.
     private List<Bytes> part(Bytes key, Cell list, long from, long count) {
         Elements.Collected part = new Elements.Collected();
-        visit(key, list, from, count, part::addMoved);
+        visit(key, list, from, count, value -> part.addMoved(elements, value));
         return part.items;
     }
 
@@ -628,8 +628,8 @@ public final class Lists {
                     if (rank == 0) {
                         throw new RefusedWrite(
                                 "ERR RANK can't be zero: use 1 to start from the first match, 2"
-                                    + " from the second ... or use negative to start from the end"
-                                    + " of the list");
+                                        + " from the second ... or use negative to start from the end"
+                                        + " of the list");
                     }
                 }
                 case "count" -> count = words.atLeast(0, "ERR COUNT can't be negative");

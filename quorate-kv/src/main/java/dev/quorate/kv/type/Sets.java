@@ -160,7 +160,7 @@ public final class Sets {
     private Reply store(SetOperation operation) {
         Bytes target = words.next();
         List<Bytes> combined = combine(operation, words.rest());
-        Elements.checkMoved(combined.size());
+        elements.checkMoved(combined.size());
         if (combined.isEmpty()) {
             keys.remove(target);
         } else {

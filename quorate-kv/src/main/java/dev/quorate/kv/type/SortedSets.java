@@ -365,7 +365,7 @@ public final class SortedSets {
 
     /// Replaces a key of any type by a sorted set.
     private Reply store(Bytes target, List<ScoreOrder.Scored> members) {
-        Elements.checkMoved(members.size());
+        elements.checkMoved(members.size());
         if (members.isEmpty()) {
             keys.remove(target);
             return new Reply.Int(0);
@@ -403,7 +403,7 @@ public final class SortedSets {
         Change change = new Change(key);
         List<ScoreOrder.Scored> found = ranges.range(key, set, words, syntax);
         if (!keys.semantics().honoursCounts()) {
-            Elements.checkMoved(found.size());
+            elements.checkMoved(found.size());
         } else if (set != null && found.size() == set.fields()) {
             keys.remove(key);
             return new Reply.Int(found.size());

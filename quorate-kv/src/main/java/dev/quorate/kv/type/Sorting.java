@@ -94,7 +94,7 @@ final class Sorting {
                             .map(value -> value.<Reply>map(Reply.Bulk::new).orElse(Reply.NIL))
                             .toList());
         }
-        Elements.checkMoved(found.size());
+        new Elements(keys).checkMoved(found.size());
         lists.replace(
                 options.target, found.stream().map(value -> value.orElse(Bytes.EMPTY)).toList());
         return new Reply.Int(found.size());

@@ -163,7 +163,7 @@ final class StreamGroups {
             return 0;
         }
         long pending = consumer.pending;
-        Elements.checkMoved(pending);
+        new Elements(keys).checkMoved(pending);
         List<StreamId> ids = new ArrayList<>();
         group.visitPendingOf(consumer.number, StreamId.ZERO, StreamId.LAST, ids::add);
         ids.forEach(group::release);

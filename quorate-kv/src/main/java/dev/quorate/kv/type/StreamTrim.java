@@ -14,8 +14,8 @@ final class StreamTrim {
     /// Most entries that are removed with `~` and without `LIMIT`, as in Redis.
     private static final long USUAL_LIMIT = 10_000;
 
-    /// Most entries that are removed with `~`: their rows are about what one log entry may write.
-    private static final int APPROXIMATE_MAX = 350_000;
+    /// Most entries that one command removes: their rows are about what one log entry may write.
+    private static final int REMOVED_MAX = 350_000;
 
     private static final long NONE = -1;
 
@@ -118,7 +118,7 @@ final class StreamTrim {
     }
 
     private int removedMax() {
-        return isApproximate ? APPROXIMATE_MAX : Elements.MOVED_MAX;
+        return isApproximate || semantics.honoursCounts() ? REMOVED_MAX : Elements.MOVED_MAX;
     }
 
     private LimitExceeded tooMany() {

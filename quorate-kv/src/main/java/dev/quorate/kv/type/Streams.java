@@ -90,7 +90,7 @@ public final class Streams {
                                     "O(1)",
                                     "Creates, changes and removes groups of consumers.")
                             .differs(
-                                    "DELCONSUMER needs a consumer with at most 100,000 pending"
+                                    "DELCONSUMER needs a consumer with at most 400,000 pending"
                                             + " entries.")
                             .runs(on -> on.groups.change(on.words, on.now)),
                     STREAM.read("xinfo", -3)
@@ -175,7 +175,7 @@ public final class Streams {
                             .doc("5.0.0", "O(N)", "Removes the oldest entries of a stream.")
                             .differs(
                                     "`~` removes as many as `=` does, up to LIMIT. Fails beyond"
-                                            + " 100,000 entries, or 350,000 with `~`.")
+                                            + " 350,000 entries.")
                             .runs(Streams::trim));
 
     private static final Reply ZERO = new Reply.Int(0);

@@ -13,6 +13,7 @@ import dev.quorate.types.ClusterVersion;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +145,51 @@ class CollectionCostTest {
             table.forEach((line, steps) ->
                     System.getLogger("costs").log(System.Logger.Level.INFO, line + ":" + steps));
         }
+    }
+
+    /// Each log entry begins without cached cursors.
+    @ParameterizedTest
+    @CsvSource({
+        "hset @k, m# 1, hscan, hdel",
+        "sadd @k, m#, sscan, srem",
+        "zadd @k, # m#, zscan, zrem"
+    })
+    void aScanFindsItsCursorNearby(String filling, String element, String scan, String removal) {
+        CommandRunner runner = new CommandRunner(new MemoryEngine());
+        int size = Integer.getInteger("cost.size", 4_000);
+        runner.fill(filling, size, i -> element.replace("#", "" + i));
+        Set<String> seen = new HashSet<>();
+        String cursor = "0";
+        do {
+            String line = scan + " @k " + cursor;
+            assertThat(runner.steps(line)).as(line).isLessThan(2 * STEPS_MAX);
+            List<Reply> page = ((Reply.Sequence) runner.run(line)).items();
+            cursor = ((Reply.Bulk) page.getFirst()).value().toUtf8();
+            List<String> names =
+                    ((Reply.Sequence) page.getLast())
+                            .items().stream()
+                                    .map(item -> ((Reply.Bulk) item).value().toUtf8())
+                                    .filter(item -> item.startsWith("m"))
+                                    .toList();
+            assertThat(names).noneMatch(seen::contains);
+            seen.addAll(names);
+            if (seen.size() % 300 == 0) {
+                runner.steps(removal + " @k " + String.join(" ", names));
+            }
+        } while (!cursor.equals("0"));
+        assertThat(seen).hasSize(size);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sadd @k, m#, sinterstore @to @k @k",
+        "rpush @k, m#, sort @k by nosort store @to",
+    })
+    @Tag("full")
+    void oneCommandStoresManyElements(String filling, String element, String command) {
+        CommandRunner runner = new CommandRunner(new MemoryEngine());
+        runner.fill(filling, 101_000, i -> element.replace("#", "" + i));
+        assertThat(runner.run(command)).isEqualTo(new Reply.Int(101_000));
     }
 
     @Test

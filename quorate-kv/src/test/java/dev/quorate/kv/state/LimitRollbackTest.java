@@ -235,12 +235,14 @@ class LimitRollbackTest {
                 .isEqualTo(Reply.list(new Reply.Int(110_000), new Reply.Int(110_000)));
     }
 
-    @Test
-    void approximateTrimmingHonoursItsLimit() {
+    @ParameterizedTest
+    @ValueSource(strings = {"maxlen ~ 0 limit 100001", "maxlen 9999"})
+    @Tag("full")
+    void trimmingRemovesAsManyAsAsked(String trimming) {
         for (int i = 0; i < 11; i++) {
             run("multi " + "xadd @x * a 1 ; ".repeat(10_000) + "xlen @x");
         }
 
-        assertThat(run("xtrim @x maxlen ~ 0 limit 100001")).isEqualTo(new Reply.Int(100_001));
+        assertThat(run("xtrim @x " + trimming)).isEqualTo(new Reply.Int(100_001));
     }
 }

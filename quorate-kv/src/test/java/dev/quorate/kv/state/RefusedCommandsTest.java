@@ -9,6 +9,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class RefusedCommandsTest {
         return test.read(new KvQuery.Call(call(line)));
     }
 
-    /// Adds more elements than one command may store.
+    /// Adds more elements than one command may store before cluster version 4.
     private static void fill(TestMachine test, String command) {
         List<Bytes> words = new ArrayList<>(call(command).words());
         for (int i = 0; i <= Elements.MOVED_MAX; i++) {
@@ -58,7 +59,7 @@ class RefusedCommandsTest {
     })
     @Tag("full")
     void tooManyElements(String filling, String refused) {
-        TestMachine test = new TestMachine();
+        TestMachine test = new TestMachine().inVersion(ClusterVersion.V3);
         write(test, "rpush {k}t old");
         fill(test, filling);
         var before = test.rows().size();

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// Data rows, expiry rows, the number of keys and the applied position are written together, so
 /// that they are always consistent (rule R3). Not thread-safe.
 public final class Keyspace {
-    /// Largest total size of the values that one [#sweepFields] reads.
-    private static final long FIELD_BYTES_MAX = 8L << 20;
-
     private final Engine engine;
     private final Rows rows;
     private final Map<Bytes, Optional<Cell>> changed = new HashMap<>();
@@ -46,6 +42,7 @@ public final class Keyspace {
     private final Work work = new Work();
     private final CollectionStamps stamps = new CollectionStamps();
     private final ExpiryIndex expiries;
+    private final ElementSweep remains;
     private final KeyVersions watched;
     private final @Nullable HeldKeys held;
     private WriteSet pending = new WriteSet();
@@ -56,19 +53,6 @@ public final class Keyspace {
 
     /// Whether a data row is replaced as it is, by a move or a transaction.
     private boolean isMoving;
-
-    /// Whether fields of removed hashes remain.
-    private boolean hasRemains;
-
-    /// The mark whose sweep has stopped half-way, and its last removed row. A scan from its start
-    /// would pass all removed rows again.
-    private Bytes sweptMark = Bytes.EMPTY;
-
-    private Bytes sweptRow = Bytes.EMPTY;
-
-    /// Whether the last entry has loaded or removed elements. The next one then looks for remains,
-    /// and so must a reopened machine: a tick of cluster version 3 depends on [#hasRemains].
-    private boolean isSweepDue;
 
     /// Log time of the entry that is being applied; 0 between entries.
     private long entryMicros;
@@ -97,32 +81,20 @@ public final class Keyspace {
         this.fields = new FieldChanges(engine);
         this.status = storedStatus();
         this.expiries = new ExpiryIndex(engine, rows);
+        this.remains = new ElementSweep(engine, rows);
         this.watched = new KeyVersions(rows, fields, this::setRow);
         if (held == null) {
             watched.load();
             expiries.load(remembered());
-            findRemains();
+            remains.load(status.stampMicros());
         }
-    }
-
-    private void findRemains() {
-        sweptMark = Bytes.EMPTY;
-        isSweepDue = Objects.equals(timestamp(status.stampMicros()), engine.get(rows.sweepDue()));
-        hasRemains = isSweepDue || !remains(1).isEmpty();
-    }
-
-    private static Bytes timestamp(long micros) {
-        return new BytesWriter().i64(micros).finish();
     }
 
     /// Begins an entry, which [#applied] ends. What is written in between becomes durable only with
     /// the rest of the entry (rule R3).
     public void beginEntry(long stampMicros) {
         entryMicros = stampMicros;
-        if (isSweepDue) {
-            isSweepDue = false;
-            pending.remove(rows.sweepDue());
-        }
+        remains.beginEntry(pending);
     }
 
     /// Whether a [#write] must follow before the engine can take the entry.
@@ -266,12 +238,7 @@ public final class Keyspace {
         Bytes row = rows.withSuffix(suffix);
         if (!Rows.isData(suffix)) {
             change(row, value);
-            sweptMark = Bytes.EMPTY;
-            hasRemains = true; // perhaps: the next sweep finds out
-            if (!isSweepDue) {
-                isSweepDue = true;
-                pending.put(rows.sweepDue(), timestamp(entryMicros));
-            }
+            remains.moved(entryMicros, pending);
             return;
         }
         replace(Rows.keyOfData(row), value);
@@ -290,7 +257,9 @@ public final class Keyspace {
             replace(key, value);
         } else {
             change(row, value);
-            hasRemains |= !Rows.isElementRow(row);
+            if (!Rows.isElementRow(row)) {
+                remains.marked();
+            }
         }
     }
 
@@ -346,7 +315,7 @@ public final class Keyspace {
     public Reply atomically(Supplier<Reply> write) {
         Status statusBefore = status;
         long expiryBefore = expiries.firstMicros();
-        boolean hadRemains = hasRemains;
+        boolean hadRemains = remains.hasRemains();
         KeyChanges.Position position = changes.position();
         pending.setSavepoint();
         try {
@@ -356,7 +325,7 @@ public final class Keyspace {
             changes.rollBack(position);
             status = statusBefore;
             expiries.rollBack(expiryBefore);
-            hasRemains = hadRemains;
+            remains.rollBack(hadRemains);
             throw limit;
         } finally {
             pending.releaseSavepoint();
@@ -580,60 +549,20 @@ public final class Keyspace {
     public void removeFieldsLater(Bytes key, Cell hash, Bytes start) {
         int vshard = KeySlot.vshardOf(key.toByteArray()).value();
         pending.put(rows.remains(vshard, hash.stamp(), start), Bytes.EMPTY);
-        hasRemains = true;
+        remains.marked();
     }
 
     /// Whether [#sweepFields] has something to do.
     public boolean hasRemains() {
-        return hasRemains;
+        return remains.hasRemains();
     }
 
     /// Removes at most `max` fields of removed hashes.
     public void sweepFields(int max) {
-        if (!hasRemains) {
-            return;
+        if (remains.hasRemains()) {
+            write(); // the scans do not include unwritten changes
+            remains.run(max, pending);
         }
-        // the scans do not include unwritten changes
-        write();
-        List<Bytes> hashes = remains(max + 1);
-        int left = max;
-        long[] leftBytes = {FIELD_BYTES_MAX};
-        int done = 0;
-        while (done < hashes.size() && done < max && left > 0 && leftBytes[0] > 0) {
-            Bytes hash = hashes.get(done);
-            int limit = left;
-            List<Bytes> fields = new ArrayList<>();
-            engine.scan(
-                    hash.equals(sweptMark) ? sweptRow : rows.remainsStart(hash),
-                    rows.remainsStop(hash),
-                    (row, value) -> {
-                        fields.add(row);
-                        leftBytes[0] -= value.length();
-                        return fields.size() < limit && leftBytes[0] > 0;
-                    });
-            fields.forEach(pending::remove);
-            left -= fields.size();
-            if (left > 0 && leftBytes[0] > 0) {
-                pending.remove(hash);
-                done++;
-            } else {
-                sweptMark = hash;
-                sweptRow = fields.getLast();
-            }
-        }
-        hasRemains = done < hashes.size();
-    }
-
-    private List<Bytes> remains(int max) {
-        List<Bytes> hashes = new ArrayList<>();
-        engine.scan(
-                rows.remainsFrom(),
-                rows.remainsEnd(),
-                (row, _) -> {
-                    hashes.add(row);
-                    return hashes.size() < max;
-                });
-        return hashes;
     }
 
     /// Visits the written keys of a vShard in order, expired ones included.
@@ -750,7 +679,7 @@ public final class Keyspace {
         stamps.undo();
         watched.load();
         entryMicros = 0;
-        findRemains();
+        remains.load(status.stampMicros());
     }
 
     private Status storedStatus() {

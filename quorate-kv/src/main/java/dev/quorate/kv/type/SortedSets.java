@@ -7,9 +7,7 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
-import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
@@ -23,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Executes commands on sorted sets. Each member has two rows: its score by its name, and its name
-/// by its score ([ScoreOrder]).
+/// Defines the commands on sorted sets, and executes those that read. Each member has two rows: its
+/// score by its name, and its name by its score ([ScoreOrder]).
 public final class SortedSets {
     private static final CommandFamily<CallHandler<SortedSets>> SORTED_SET =
             new CommandFamily<>(CommandGroup.SORTED_SET);
@@ -44,7 +42,7 @@ public final class SortedSets {
                                     "O(N)",
                                     "Takes members from the first sorted set that has some, or"
                                             + " waits.")
-                            .runs(SortedSets::popManyAfterTimeout),
+                            .runs(sets -> sets.writes().popManyAfterTimeout()),
                     SORTED_SET
                             .write("bzpopmax", -3, FAST)
                             .keys(1, -2)
@@ -57,7 +55,7 @@ public final class SortedSets {
                                     "O(log(N))",
                                     "Takes the member with the highest score, or waits for one.")
                             .differs(Differences.WAITING)
-                            .runs(sets -> sets.popFirst(/* highest= */ true)),
+                            .runs(sets -> sets.writes().popFirst(/* highest= */ true)),
                     SORTED_SET
                             .write("bzpopmin", -3, FAST)
                             .keys(1, -2)
@@ -70,7 +68,7 @@ public final class SortedSets {
                                     "O(log(N))",
                                     "Takes the member with the lowest score, or waits for one.")
                             .differs(Differences.WAITING)
-                            .runs(sets -> sets.popFirst(/* highest= */ false)),
+                            .runs(sets -> sets.writes().popFirst(/* highest= */ false)),
                     SORTED_SET
                             .write("zadd", -4, DENYOOM, FAST)
                             .key(1)
@@ -80,7 +78,7 @@ public final class SortedSets {
                                     "1.2.0",
                                     "O(N)",
                                     "Adds members to a sorted set, or changes their scores.")
-                            .runs(SortedSets::add),
+                            .runs(sets -> sets.writes().add()),
                     SORTED_SET
                             .read("zcard", 2, FAST)
                             .key(1)
@@ -114,14 +112,14 @@ public final class SortedSets {
                                     "O(N)",
                                     "Stores the members of the first sorted set that no other has.")
                             .differs(Differences.STORING)
-                            .runs(sets -> sets.store(SetOperation.DIFFERENCE)),
+                            .runs(sets -> sets.writes().store(SetOperation.DIFFERENCE)),
                     SORTED_SET
                             .write("zincrby", 4, DENYOOM, FAST)
                             .key(1)
                             .since(V2)
                             .emits(KeyEvent.ZINCR)
                             .doc("1.2.0", "O(log(N))", "Adds to the score of a member.")
-                            .runs(SortedSets::increment),
+                            .runs(sets -> sets.writes().increment()),
                     SORTED_SET
                             .read("zinter", -3)
                             .countedKeys(1)
@@ -142,7 +140,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZINTERSTORE)
                             .doc("2.0.0", "O(N)", "Stores the members that all sorted sets have.")
                             .differs(Differences.STORING)
-                            .runs(sets -> sets.store(SetOperation.INTERSECTION)),
+                            .runs(sets -> sets.writes().store(SetOperation.INTERSECTION)),
                     SORTED_SET
                             .read("zlexcount", 4, FAST)
                             .key(1)
@@ -159,7 +157,7 @@ public final class SortedSets {
                                     "7.0.0",
                                     "O(N)",
                                     "Takes members from the first sorted set that has some.")
-                            .runs(SortedSets::popMany),
+                            .runs(sets -> sets.writes().popMany()),
                     SORTED_SET
                             .read("zmscore", -3, FAST)
                             .key(1)
@@ -173,7 +171,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZPOPMAX)
                             .doc("5.0.0", "O(N)", "Takes the members with the highest scores.")
-                            .runs(sets -> sets.pop(/* highest= */ true)),
+                            .runs(sets -> sets.writes().pop(/* highest= */ true)),
                     SORTED_SET
                             .write("zpopmin", -2, FAST)
                             .key(1)
@@ -181,7 +179,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZPOPMIN)
                             .doc("5.0.0", "O(N)", "Takes the members with the lowest scores.")
-                            .runs(sets -> sets.pop(/* highest= */ false)),
+                            .runs(sets -> sets.writes().pop(/* highest= */ false)),
                     SORTED_SET
                             .read("zrandmember", -2)
                             .key(1)
@@ -220,7 +218,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZRANGESTORE)
                             .doc("6.2.0", "O(N)", "Stores members by position, score or name.")
                             .differs(Differences.STORING)
-                            .runs(SortedSets::storeRange),
+                            .runs(sets -> sets.writes().storeRange()),
                     SORTED_SET
                             .read("zrank", -3, FAST)
                             .key(1)
@@ -236,7 +234,7 @@ public final class SortedSets {
                             .since(V2)
                             .emits(KeyEvent.ZREM)
                             .doc("1.2.0", "O(N)", "Removes members from a sorted set.")
-                            .runs(SortedSets::remove),
+                            .runs(sets -> sets.writes().remove()),
                     SORTED_SET
                             .write("zremrangebylex", 4)
                             .key(1)
@@ -244,7 +242,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZREMRANGEBYLEX)
                             .doc("2.8.9", "O(N)", "Removes members by name.")
                             .differs(Differences.REMOVING)
-                            .runs(sets -> sets.removeRange(Syntax.NAMES)),
+                            .runs(sets -> sets.writes().removeRange(Syntax.NAMES)),
                     SORTED_SET
                             .write("zremrangebyrank", 4)
                             .key(1)
@@ -252,7 +250,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZREMRANGEBYRANK)
                             .doc("2.0.0", "O(N)", "Removes members by position.")
                             .differs(Differences.REMOVING)
-                            .runs(sets -> sets.removeRange(Syntax.POSITIONS)),
+                            .runs(sets -> sets.writes().removeRange(Syntax.POSITIONS)),
                     SORTED_SET
                             .write("zremrangebyscore", 4)
                             .key(1)
@@ -260,7 +258,7 @@ public final class SortedSets {
                             .emits(KeyEvent.ZREMRANGEBYSCORE)
                             .doc("1.2.0", "O(N)", "Removes members by score.")
                             .differs(Differences.REMOVING)
-                            .runs(sets -> sets.removeRange(Syntax.SCORES)),
+                            .runs(sets -> sets.writes().removeRange(Syntax.SCORES)),
                     SORTED_SET
                             .read("zrevrange", -4)
                             .key(1)
@@ -334,7 +332,7 @@ public final class SortedSets {
                                     "O(N)",
                                     "Stores the members that any of the sorted sets has.")
                             .differs(Differences.STORING)
-                            .runs(sets -> sets.store(SetOperation.UNION)));
+                            .runs(sets -> sets.writes().store(SetOperation.UNION)));
 
     private final Keyspace keys;
     private final Invocation call;
@@ -354,74 +352,12 @@ public final class SortedSets {
         this.combined = new CombinedScores(keys);
     }
 
+    private SortedSetWrites writes() {
+        return new SortedSetWrites(call);
+    }
+
     private @Nullable Cell find(Bytes key) {
         return elements.find(key, Cell.SORTED_SET, now);
-    }
-
-    /// A sorted set without members.
-    private Cell created(Bytes key) {
-        return Cell.collection(Cell.SORTED_SET, keys.newStamps(key, now, 2), 0, Cell.NEVER);
-    }
-
-    /// Replaces a key of any type by a sorted set.
-    private Reply store(Bytes target, List<ScoreOrder.Scored> members) {
-        elements.checkMoved(members.size());
-        if (members.isEmpty()) {
-            keys.remove(target);
-            return new Reply.Int(0);
-        }
-        Change change = new Change(target, created(target));
-        keys.remove(target);
-        for (ScoreOrder.Scored one : members) {
-            change.set(one.member(), one.score(), Conditions.NONE);
-        }
-        change.save();
-        return new Reply.Int(members.size());
-    }
-
-    private Reply increment() {
-        Bytes key = words.next();
-        Change change = new Change(key);
-        double delta = words.real();
-        return orNil(change.increment(words.next(), delta, Conditions.NONE));
-    }
-
-    private Reply remove() {
-        Change change = new Change(words.next());
-        words.rest().forEach(change::remove);
-        return new Reply.Int(change.save());
-    }
-
-    private Reply popManyAfterTimeout() {
-        words.next();
-        return popMany();
-    }
-
-    private Reply removeRange(Syntax syntax) {
-        Bytes key = words.next();
-        Cell set = find(key);
-        Change change = new Change(key);
-        List<ScoreOrder.Scored> found = ranges.range(key, set, words, syntax);
-        if (!keys.semantics().honoursCounts()) {
-            elements.checkMoved(found.size());
-        } else if (set != null && found.size() == set.fields()) {
-            keys.remove(key);
-            return new Reply.Int(found.size());
-        }
-        for (ScoreOrder.Scored one : found) {
-            change.remove(one.member());
-        }
-        return new Reply.Int(change.save());
-    }
-
-    private Reply storeRange() {
-        Bytes target = words.next();
-        Bytes source = words.next();
-        return store(target, ranges.range(source, find(source), words, Syntax.STORE));
-    }
-
-    private Reply store(SetOperation operation) {
-        return store(words.next(), combined.combine(operation, /* isStored= */ true, words, now));
     }
 
     private Reply combined(SetOperation operation) {
@@ -443,14 +379,14 @@ public final class SortedSets {
     private Reply oneScore() {
         Bytes key = words.next();
         Cell set = find(key);
-        return orNil(score(key, set, words.next()));
+        return orNil(score(keys, key, set, words.next()));
     }
 
     private Reply scores() {
         Bytes key = words.next();
         Cell set = find(key);
         List<Reply> scores = new ArrayList<>();
-        words.rest().forEach(member -> scores.add(orNil(score(key, set, member))));
+        words.rest().forEach(member -> scores.add(orNil(score(keys, key, set, member))));
         return new Reply.Sequence(scores);
     }
 
@@ -460,7 +396,7 @@ public final class SortedSets {
         Bytes member = words.next();
         boolean withScore = words.has("withscore");
         words.end();
-        Double score = score(key, set, member);
+        Double score = score(keys, key, set, member);
         if (set == null || score == null) {
             return withScore ? new Reply.NoSequence() : Reply.NIL;
         }
@@ -486,7 +422,7 @@ public final class SortedSets {
         List<Reply> scored = new ArrayList<>();
         for (Bytes member : chosen) {
             scored.add(new Reply.Bulk(member));
-            scored.add(orNil(score(key, set, member)));
+            scored.add(orNil(score(keys, key, set, member)));
         }
         return new Reply.Scored(scored);
     }
@@ -508,12 +444,12 @@ public final class SortedSets {
         return CommandSpec.lower(end).equals("max") ? KeyEvent.ZPOPMAX : KeyEvent.ZPOPMIN;
     }
 
-    private @Nullable Double score(Bytes key, @Nullable Cell set, Bytes member) {
+    static @Nullable Double score(Keyspace keys, Bytes key, @Nullable Cell set, Bytes member) {
         Bytes score = set == null ? null : keys.field(key, set, member);
         return score == null ? null : ScoreOrder.scoreOf(score);
     }
 
-    private static Reply orNil(@Nullable Double score) {
+    static Reply orNil(@Nullable Double score) {
         return score == null ? Reply.NIL : new Reply.Real(score);
     }
 
@@ -521,233 +457,12 @@ public final class SortedSets {
         return Elements.bulks(found.stream().map(ScoreOrder.Scored::member).toList());
     }
 
-    private static Reply scored(List<ScoreOrder.Scored> found) {
+    static Reply scored(List<ScoreOrder.Scored> found) {
         List<Reply> items = new ArrayList<>();
         for (ScoreOrder.Scored one : found) {
             items.add(new Reply.Bulk(one.member()));
             items.add(new Reply.Real(one.score()));
         }
         return new Reply.Scored(items);
-    }
-
-    /// Conditions of `ZADD` on the present score.
-    private record Conditions(boolean absent, boolean present, boolean greater, boolean less) {
-        static final Conditions NONE = new Conditions(false, false, false, false);
-
-        boolean hold(@Nullable Double old, double score) {
-            if (old == null) {
-                return !present;
-            }
-            return !absent && !(greater && score <= old) && !(less && score >= old);
-        }
-    }
-
-    /// `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member …`.
-    private Reply add() {
-        Bytes key = words.next();
-        boolean absent = false;
-        boolean present = false;
-        boolean greater = false;
-        boolean less = false;
-        boolean countsChanges = false;
-        boolean increments = false;
-        boolean isOption = true;
-        while (isOption) {
-            if (words.has("nx")) {
-                absent = true;
-            } else if (words.has("xx")) {
-                present = true;
-            } else if (words.has("gt")) {
-                greater = true;
-            } else if (words.has("lt")) {
-                less = true;
-            } else if (words.has("ch")) {
-                countsChanges = true;
-            } else if (words.has("incr")) {
-                increments = true;
-            } else {
-                isOption = false;
-            }
-        }
-        List<Bytes> pairs = words.rest();
-        if (pairs.isEmpty() || pairs.size() % 2 != 0) {
-            throw Words.syntax();
-        }
-        if (absent && present) {
-            throw new RefusedWrite("ERR XX and NX options at the same time are not compatible");
-        }
-        if ((greater && less) || (absent && (greater || less))) {
-            throw new RefusedWrite(
-                    "ERR GT, LT, and/or NX options at the same time are not compatible");
-        }
-        if (increments && pairs.size() > 2) {
-            throw new RefusedWrite("ERR INCR option supports a single increment-element pair");
-        }
-        List<Double> scores = new ArrayList<>();
-        for (int i = 0; i < pairs.size(); i += 2) {
-            scores.add(Words.real(pairs.get(i), "ERR value is not a valid float"));
-        }
-        Conditions conditions = new Conditions(absent, present, greater, less);
-        Change change = new Change(key);
-        if (increments) {
-            return orNil(change.increment(pairs.get(1), scores.getFirst(), conditions));
-        }
-        for (int i = 0; i < scores.size(); i++) {
-            change.set(pairs.get(2 * i + 1), scores.get(i), conditions);
-        }
-        change.save();
-        return new Reply.Int(countsChanges ? change.added + change.changed : change.added);
-    }
-
-    private Reply pop(boolean highest) {
-        Bytes key = words.next();
-        boolean isMany = words.hasMore();
-        long count = isMany ? words.count() : 1;
-        words.end();
-        List<ScoreOrder.Scored> taken = take(key, count, highest);
-        if (isMany || taken.isEmpty()) {
-            return scored(taken);
-        }
-        return Reply.list(
-                new Reply.Bulk(taken.getFirst().member()),
-                new Reply.Real(taken.getFirst().score()));
-    }
-
-    private List<ScoreOrder.Scored> take(Bytes key, long count, boolean highest) {
-        Cell set = find(key);
-        if (set == null || count == 0) {
-            return List.of();
-        }
-        List<ScoreOrder.Scored> taken = ranges.ends(key, set, count, highest);
-        Change change = new Change(key);
-        taken.forEach(one -> change.remove(one.member()));
-        change.save();
-        return taken;
-    }
-
-    /// `BZPOPMIN` and `BZPOPMAX`, without waiting.
-    private Reply popFirst(boolean highest) {
-        List<Bytes> rest = words.rest();
-        for (Bytes key : rest.subList(0, rest.size() - 1)) {
-            List<ScoreOrder.Scored> taken = take(key, 1, highest);
-            if (!taken.isEmpty()) {
-                return Reply.list(
-                        new Reply.Bulk(key),
-                        new Reply.Bulk(taken.getFirst().member()),
-                        new Reply.Real(taken.getFirst().score()));
-            }
-        }
-        return new Reply.NoSequence();
-    }
-
-    private Reply popMany() {
-        List<Bytes> from = words.counted();
-        String end = words.option();
-        if (!end.equals("min") && !end.equals("max")) {
-            throw Words.syntax();
-        }
-        long count = words.lastCount();
-        for (Bytes key : from) {
-            List<ScoreOrder.Scored> taken = take(key, count, end.equals("max"));
-            if (!taken.isEmpty()) {
-                List<Reply> pairs = new ArrayList<>();
-                for (ScoreOrder.Scored one : taken) {
-                    pairs.add(
-                            Reply.list(new Reply.Bulk(one.member()), new Reply.Real(one.score())));
-                }
-                return Reply.list(new Reply.Bulk(key), new Reply.Sequence(pairs));
-            }
-        }
-        return new Reply.NoSequence();
-    }
-
-    /// Changes members of one sorted set, which is saved at the end.
-    private final class Change {
-        private final Bytes key;
-
-        private @Nullable Cell set;
-        private @Nullable IndexUpdate index;
-        private long added;
-        private long changed;
-        private long removed;
-
-        Change(Bytes key) {
-            this.key = key;
-
-            this.set = find(key);
-        }
-
-        /// Begins with a new sorted set.
-        Change(Bytes key, Cell created) {
-            this.key = key;
-
-            this.set = created;
-        }
-
-        /// Returns the new score; null if the conditions do not hold.
-        @Nullable Double increment(Bytes member, double delta, Conditions conditions) {
-            Double old = score(key, set, member);
-            double sum = (old == null ? 0 : old) + delta;
-            if (Double.isNaN(sum)) {
-                throw new RefusedWrite("ERR resulting score is not a number (NaN)");
-            }
-            boolean isSet = set(member, sum, conditions);
-            save();
-            return isSet ? sum : null;
-        }
-
-        /// Returns whether the conditions hold.
-        boolean set(Bytes member, double score, Conditions conditions) {
-            Double old = score(key, set, member);
-            if (!conditions.hold(old, score)) {
-                return false;
-            }
-            if (old == null || old != score) {
-                Cell own = set;
-                if (own == null) {
-                    own = created(key);
-                    set = own;
-                }
-                if (old != null) {
-                    keys.removeField(key, own.byScore(), ScoreOrder.name(old, member));
-                    index(own).removed(ScoreOrder.name(old, member));
-                }
-                keys.putField(key, own, member, ScoreOrder.score(score));
-                keys.putField(key, own.byScore(), ScoreOrder.name(score, member), Bytes.EMPTY);
-                index(own).added(ScoreOrder.name(score, member));
-                added += old == null ? 1 : 0;
-                changed += old == null ? 0 : 1;
-            }
-            return true;
-        }
-
-        void remove(Bytes member) {
-            Double old = score(key, set, member);
-            if (old != null && set != null) {
-                keys.removeField(key, set, member);
-                keys.removeField(key, set.byScore(), ScoreOrder.name(old, member));
-                index(set).removed(ScoreOrder.name(old, member));
-                removed++;
-                elements.checkTaken(removed);
-            }
-        }
-
-        private IndexUpdate index(Cell own) {
-            if (index == null) {
-                index = new IndexUpdate(keys, key, own);
-            }
-            return index;
-        }
-
-        /// Returns the number of removed members.
-        long save() {
-            if (set != null) {
-                index(set).save();
-            }
-            if (set != null && added + changed + removed > 0) {
-                elements.save(key, set, set.fields() + added - removed);
-            }
-            return removed;
-        }
     }
 }

@@ -45,8 +45,10 @@ final class BurstClients {
         if (loud == null) {
             loud = subscriber(any, "loud");
             quiet = quiet == null ? subscriber(any, "quiet") : quiet;
-        } else if (publishers.size() < 4) {
-            publishers.add(connect.apply(any));
+            // on one node, so that their entries are applied together
+            while (publishers.size() < 4) {
+                publishers.add(connect.apply(any));
+            }
         } else if (unanswered.isEmpty()) {
             for (RespChannel publisher : publishers) {
                 unanswered.put(publisher, ++lastSent);

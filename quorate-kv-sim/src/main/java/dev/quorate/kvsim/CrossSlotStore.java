@@ -72,7 +72,7 @@ final class CrossSlotStore extends SimProgram {
             repeat(Duration.ofMillis(60), messages::act);
         }
         if (isCalm && random.nextBoolean()) {
-            repeat(Duration.ofMillis(100), bursts::act);
+            repeat(Duration.ofMillis(70), bursts::act);
         } else if (isCalm && order == CommandOrder.CONNECTION) {
             repeat(Duration.ofMillis(200), pipelines::act);
         }

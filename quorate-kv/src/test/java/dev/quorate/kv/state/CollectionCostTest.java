@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Counts the rows that commands on collections visit. `-Dcost.size=1000000` measures larger ones,
-/// and prints the steps.
+/// and small ones after so many removals, and prints the steps.
 class CollectionCostTest {
     private static final int SIZE = Integer.getInteger("cost.size", 12_000);
 
@@ -105,8 +105,7 @@ class CollectionCostTest {
                 .isSubsetOf(measured);
     }
 
-    private static CommandRunner filled(Engine engine, int size) {
-        CommandRunner runner = new CommandRunner(engine);
+    private static void fill(CommandRunner runner, int size) {
         runner.fill("hset @h", size, i -> "m" + i + " 1");
         runner.fill("rpush @l", size, i -> "m" + i);
         runner.fill("sadd @s", size, i -> "m" + i);
@@ -121,7 +120,25 @@ class CollectionCostTest {
         }
         runner.steps("sadd @few m1 m2 other");
         runner.steps("zadd @zfew 1 m1 2 other");
-        return runner;
+    }
+
+    /// Adds [#SIZE] elements to the collections and removes them, so that RocksDB keeps their rows.
+    private static void addAndRemove(CommandRunner runner) {
+        runner.fill("hset @h", SIZE, i -> "a" + i + " 1");
+        runner.fill("lpush @l", SIZE, i -> "a" + i);
+        runner.fill("sadd @s", SIZE, i -> "a" + i);
+        runner.fill("zadd @z", SIZE, i -> "-1 a" + i);
+        runner.test.machine.checkpoint().close();
+        for (String removal : List.of("hdel @h", "srem @s", "zrem @z")) {
+            runner.fill(removal, SIZE, i -> "a" + i);
+        }
+        for (int i = 0; i < SIZE; i += 1_000) {
+            runner.steps("lpop @l 1000");
+        }
+        runner.test.machine.checkpoint().close();
+        // the first scan of a range passes its removed rows
+        commands("hkeys @h; smembers @s; lpos @l none; zrange @z 0 -1; zunion 1 @z")
+                .forEach(runner::steps);
     }
 
     @Test
@@ -130,12 +147,18 @@ class CollectionCostTest {
         Map<String, String> table = new LinkedHashMap<>();
         for (int size : List.of(1_000, SIZE)) {
             try (Engine engine = RocksEngine.open(directory.resolve("of-" + size))) {
-                CommandRunner runner = filled(engine, size);
+                CommandRunner runner = new CommandRunner(counting(engine));
+                fill(runner, size);
+                if (size == 1_000) {
+                    addAndRemove(runner);
+                }
                 for (String line : size <= 50_000 ? LINEAR : List.<String>of()) {
                     assertThat(runner.steps(line)).as(line).isLessThan(50L * size);
                 }
                 for (String line : BOUNDED) {
+                    passedRows = 0;
                     long steps = runner.steps(line.replace("#", "" + size / 2));
+                    assertThat(passedRows).as("removed rows in %s", line).isLessThan(5_000);
                     table.merge(line, " " + steps, String::concat);
                     assertThat(steps).as("%s of %d", line, size).isLessThan(STEPS_MAX);
                 }

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// subscriber of their channel gets every message or is disconnected; that of another one stays.
 final class BurstClients {
     /// What a group keeps: one of these messages, and many of [MessageClients].
-    static final int KEPT_BYTES = 2_000;
+    static final int KEPT_BYTES = 1_000;
 
-    private static final String PADDING = "x".repeat(KEPT_BYTES / 2);
+    /// The name and the padding of a message; longer arguments are refused in this scenario.
+    private static final String LOUD = "x".repeat(240);
 
     private final SimProgram program;
     private final Function<StoreProcess, RespChannel> connect;
@@ -43,7 +44,7 @@ final class BurstClients {
             return;
         }
         if (loud == null) {
-            loud = subscriber(any, "loud");
+            loud = subscriber(any, LOUD);
             quiet = quiet == null ? subscriber(any, "quiet") : quiet;
             // on one node, so that their entries are applied together
             while (publishers.size() < 4) {
@@ -52,7 +53,7 @@ final class BurstClients {
         } else if (unanswered.isEmpty()) {
             for (RespChannel publisher : publishers) {
                 unanswered.put(publisher, ++lastSent);
-                publisher.send(List.of(MessageClients.call("publish", "loud", PADDING + lastSent)));
+                publisher.send(List.of(MessageClients.call("publish", LOUD, LOUD + lastSent)));
             }
         }
         receive();
@@ -93,6 +94,7 @@ final class BurstClients {
         if (message.startsWith("[subscribe")) {
             firstDue = lastSent + 1;
         } else {
+            program.count("messages of bursts");
             received.add(
                     Long.parseLong(
                             message.substring(message.lastIndexOf('x') + 1, message.length() - 1)));

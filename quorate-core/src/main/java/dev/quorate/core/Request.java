@@ -6,6 +6,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
+import dev.quorate.session.SessionCommand;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.LockGate;
@@ -226,6 +227,13 @@ final class Request {
     /// Whether it may be forwarded again although the first attempt may have arrived.
     boolean maySendAgain() {
         return FrameType.of(onTheWire()).resend() == FrameType.Resend.SAFE;
+    }
+
+    /// Whether it is sent to a new leader without waiting for the reply of the earlier one.
+    boolean followsLeader() {
+        return kind() == Kind.READ
+                || transaction() != null
+                || (kind() == Kind.SESSION_WRITE && SessionCommand.isOne(payload()));
     }
 
     private PeerMessage.RequestKind onTheWire() {

@@ -392,10 +392,12 @@ final class Requests {
                 reroutes.add(request);
             } else if (request.stage() == Stage.FORWARDED
                     && request.group().equals(group)
-                    && request.transaction() != null
+                    && request.followsLeader()
                     && !Objects.equals(request.forwardedTo(), leaderOf(group))) {
-                // locks must not wait for the reply of a leader that has died
-                request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
+                // the earlier leader may have died, and its link fails only seconds later
+                if (request.kind().hasEffect()) {
+                    request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
+                }
                 retry(request);
             }
         });

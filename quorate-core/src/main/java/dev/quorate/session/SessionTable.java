@@ -23,7 +23,7 @@ public final class SessionTable {
     public static final long WINDOW_MICROS_MAX = 3_600_000_000L;
 
     /// Memory of a row here and in a state machine on the heap, without its result's bytes.
-    static final int ROW_BYTES = 256;
+    public static final int ROW_BYTES = 256;
 
     /// A write and its result, in one object because there may be millions. Rows are equal if they
     /// are about the same write, whatever their time limits.

@@ -313,6 +313,24 @@ class RequestsTest {
         assertThat(cluster.outcome(write)).get().isInstanceOf(Outcome.Unknown.class);
     }
 
+    @Test
+    void requestsToAKilledLeaderAreSentToItsSuccessor() {
+        // given requests to a leader that has crashed, whose link still seems to work
+        cluster.runUntilLed();
+        NodeId follower = cluster.nodeWithRole(G1, RoleName.FOLLOWER);
+        cluster.crash(cluster.leader(follower, G1));
+        long write = 1_000;
+        cluster.deliver(follower, sessionWrite(write));
+        long read = cluster.ask(follower, G1, ReadLevel.LINEARIZABLE);
+
+        // when there is another leader
+        cluster.runMillis(2_000);
+
+        // then it has served them
+        assertThat(cluster.outcome(write)).get().isInstanceOf(Outcome.Applied.class);
+        assertThat(cluster.outcome(read)).get().isInstanceOf(Outcome.Applied.class);
+    }
+
     private NodeInput sessionWrite(long id) {
         long wallMicros = cluster.wallMicros();
         SessionKey key = new SessionKey(1, 2, 3, id, wallMicros + 60_000_000);

@@ -17,6 +17,7 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.kv.transfer.ShardRows;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends writes and queries to the group that owns their slot, or redirects the client to another
@@ -67,6 +69,7 @@ public final class ShardRoute {
     private final ReadLevel readOnly;
     private final ScriptReach scripts = new ScriptReach();
     private final @Nullable KeyTransactions transactions;
+    private final ForwardedWrites forwarded;
     private final Map<KvQuery, CompletableFuture<Reply>> awaited = new ConcurrentHashMap<>();
 
     /// Whether clients follow redirections. Otherwise this node forwards their commands.
@@ -89,6 +92,7 @@ public final class ShardRoute {
         this.readOnly = readOnly;
         this.isReplica = role == ListenerRole.REPLICA;
         this.redirects = role != ListenerRole.PLAIN;
+        this.forwarded = new ForwardedWrites(shards, cluster.scheduler(), deadline);
         TransactionRunner runner = TransactionRunner.of(cluster.shards());
         this.transactions =
                 runner == null
@@ -248,7 +252,11 @@ public final class ShardRoute {
             return CompletableFuture.completedFuture(redirection);
         }
         Reach reach = isAnywhere ? Reach.FORWARD : reach(view, vshard);
-        return shards.submit(vshard, command, deadline, reach, times)
+        Supplier<CompletableFuture<Outcome>> ordinary =
+                () -> shards.submit(vshard, command, deadline, reach, times);
+        return (isRepeatable(write, vshard, view)
+                        ? forwarded.submit(vshard, command, ordinary)
+                        : ordinary.get())
                 .handle((outcome, failure) -> {
                     if (outcome instanceof Outcome.Applied applied
                             && ReplyCodec.hasPublished(applied.result())) {
@@ -264,6 +272,16 @@ public final class ShardRoute {
         return hasLargeRequests()
                 ? new Reply.TooLarge(request.length())
                 : new Reply.Failure("ERR command exceeds " + Limits.COMMAND_BYTES_MAX + " bytes");
+    }
+
+    /// Whether a write is sent as a session write, whose result stays with one vShard. A leader
+    /// needs none: it finds the outcome of its own writes in the log.
+    private boolean isRepeatable(KvWrite write, VShardId vshard, ClusterView view) {
+        ClusterView.Group group = view.groupOf(vshard);
+        return spansSlots()
+                && group != null
+                && !view.self().equals(group.leader())
+                && ShardRows.of(write).equals(List.of(vshard));
     }
 
     /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.

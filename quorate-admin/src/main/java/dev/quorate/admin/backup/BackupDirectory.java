@@ -4,6 +4,7 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -54,6 +55,10 @@ public final class BackupDirectory {
 
     /// Earlier releases must refuse the rows of an application.
     private static final String APPLICATION_FORMAT = "3";
+
+    /// The store at cluster version 4. Earlier releases would load its databases as keys of
+    /// database 0, and would not update its rank indexes.
+    private static final String V4_FORMAT = "4";
 
     private static final String PREFIX = "vshard-";
 
@@ -147,7 +152,7 @@ public final class BackupDirectory {
         if (latest != null && !latest.getKey().equals(cluster.toString())) {
             throw new BackupFailed(
                     ("%s has backups of another cluster, %s; this one is %s. Name a new directory,"
-                         + " or move these backups away. A restored cluster is a new cluster, too.")
+                                    + " or move these backups away. A restored cluster is a new cluster, too.")
                             .formatted(directory, latest.getKey(), cluster));
         }
     }
@@ -338,14 +343,17 @@ public final class BackupDirectory {
     }
 
     /// Completes the backup.
-    void complete(Content content) throws IOException {
+    ///
+    /// @param clusterVersion as of the cut, or later
+    void complete(Content content, int clusterVersion) throws IOException {
         List<String> lines = new ArrayList<>();
         content.files().forEach((name, sum) -> lines.add(sum + "  " + name));
         Files.write(createPrivate(root.resolve(SUMS)), lines);
         force(root.resolve(SUMS));
         Properties properties = new Properties();
+        String storeFormat = clusterVersion < ClusterVersion.V4 ? FORMAT : V4_FORMAT;
         properties.setProperty(
-                "format", manifest(content).isOfStore() ? FORMAT : APPLICATION_FORMAT);
+                "format", manifest(content).isOfStore() ? storeFormat : APPLICATION_FORMAT);
         properties.setProperty("id", content.id());
         properties.setProperty("cluster", content.cluster());
         properties.setProperty("keys", Long.toString(content.keys()));
@@ -383,6 +391,15 @@ public final class BackupDirectory {
             throw damaged(root.resolve(PROPERTIES));
         }
         return content(properties, files);
+    }
+
+    /// Checks that a cluster of this version can use the rows.
+    void requireVersion(int clusterVersion) throws IOException {
+        if (clusterVersion < ClusterVersion.V4
+                && V4_FORMAT.equals(properties().getProperty("format"))) {
+            throw new BackupFailed(
+                    root + " needs cluster version 4: complete the rolling upgrade first");
+        }
     }
 
     private Map<String, String> sums(Properties properties) throws IOException {
@@ -423,14 +440,15 @@ public final class BackupDirectory {
         } catch (CharacterCodingException | IllegalArgumentException notText) {
             throw new BackupFailed(description + " is damaged: use another backup", notText);
         }
-        if (!List.of(FORMAT, APPLICATION_FORMAT).contains(properties.getProperty("format", ""))) {
+        if (!List.of(FORMAT, APPLICATION_FORMAT, V4_FORMAT)
+                .contains(properties.getProperty("format", ""))) {
             throw new BackupFailed(
-                    "%s has format %s; this build reads formats %s and %s"
+                    "%s has format %s; this build reads formats %s to %s"
                             .formatted(
                                     description,
                                     properties.getProperty("format"),
                                     FORMAT,
-                                    APPLICATION_FORMAT));
+                                    V4_FORMAT));
         }
         String sum = properties.getProperty(DESCRIPTION_SUM);
         if (sum != null && !sum.equals(sumOf(properties))) {

@@ -34,6 +34,7 @@ final class BackupLoader {
     /// @return a sentence with the result
     String load(BackupDirectory source) throws IOException {
         BackupDirectory.Content content = source.verified();
+        source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
         BackupManifest manifest = source.manifest(content);
@@ -68,6 +69,7 @@ final class BackupLoader {
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
         BackupDirectory.Content content = source.verified();
+        source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
         StateRestore restore = node.restore();

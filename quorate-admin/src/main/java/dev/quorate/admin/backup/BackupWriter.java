@@ -105,7 +105,7 @@ final class BackupWriter {
                             cut.stampMicros(),
                             changes == null ? "" : changes.toString(),
                             files);
-            target.complete(content);
+            target.complete(content, node.version());
             String summary = target.summary(content);
             Path published = unfinished.publish();
             if (archive != null && changes != null) {

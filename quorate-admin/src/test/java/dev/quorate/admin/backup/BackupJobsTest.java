@@ -17,6 +17,7 @@ import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -63,14 +64,15 @@ class BackupJobsTest {
         }
         BackupDirectory files = new BackupDirectory(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
+        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V3))
+                .hasMessageContaining("needs cluster version 4");
 
         Path properties = backup.resolve("backup.properties");
         String description = Files.readString(properties);
         Files.writeString(properties, "\uFEFF" + description.replace("\n", "\r\n"));
         assertThat(files.verified().keys()).as("saved by an editor").isEqualTo(50);
-        Files.writeString(properties, description.replace("format=2", "format=9"));
-        assertThatThrownBy(files::verified)
-                .hasMessageContaining("this build reads formats 2 and 3");
+        Files.writeString(properties, description.replace("format=4", "format=9"));
+        assertThatThrownBy(files::verified).hasMessageContaining("this build reads formats 2 to 4");
         Files.writeString(properties, description.replace("micros=1", "micros=3"));
         assertThatThrownBy(files::verified)
                 .hasMessageContaining(properties + " is missing or damaged");
@@ -175,7 +177,11 @@ class BackupJobsTest {
         Path killed = Files.createDirectory(directory.resolve(".unfinished-1"));
         try (UnfinishedBackup running = UnfinishedBackup.begin(directory)) {
             BackupDirectory files = running.emptied();
-            files.complete(new BackupDirectory.Content("id", "cluster", 0, 0, "", Map.of()));
+            files.complete(
+                    new BackupDirectory.Content("id", "cluster", 0, 0, "", Map.of()),
+                    ClusterVersion.V3);
+            files.requireVersion(ClusterVersion.V3);
+            assertThat(files.path().resolve("backup.properties")).content().contains("format=2");
             assertThat(BackupDirectory.in(directory)).isEmpty();
             assertThat(problems(directory))
                     .contains(killed + " is incomplete")

@@ -1,5 +1,6 @@
 """Runs tasks of Celery, with its default settings. REDIS_URL names broker and result backend."""
 import os
+import select
 import subprocess
 import sys
 
@@ -25,6 +26,12 @@ def second_attempt(self):
     return self.request.retries
 
 
+@app.task(name="note")
+def note(number):
+    app.backend.client.rpush("celery-notes", number)
+    return number
+
+
 if __name__ == "__main__":
     command = [sys.executable, "-m", "celery", "-A", "celery_jobs", "worker"]
     worker = subprocess.Popen(command, stdout=sys.stderr)
@@ -34,6 +41,16 @@ if __name__ == "__main__":
         assert second_attempt.delay().get(timeout=120) == 1
         assert chord(add.s(i, i) for i in range(5))(total.s()).get(timeout=120) == 20
         assert len(app.control.ping(timeout=120, limit=1)) == 1
+
+        # tasks while a node is killed
+        print("running", flush=True)
+        sent = []
+        while not select.select([sys.stdin], [], [], 0.05)[0]:
+            sent.append(note.delay(len(sent)))
+        sent.append(note.delay(len(sent)))
+        numbers = list(range(len(sent)))
+        assert [one.get(timeout=120) for one in sent] == numbers
+        assert sorted(map(int, app.backend.client.lrange("celery-notes", 0, -1))) == numbers
     finally:
         worker.terminate()
         worker.wait()

@@ -1,5 +1,7 @@
 """Uses django-redis with its default settings. REDIS_URL names a server, and gets database 1."""
 import os
+import select
+import sys
 
 import redis
 from django.conf import settings
@@ -28,4 +30,16 @@ with cache.lock("lock", timeout=60):
     assert not cache.lock("lock").acquire(blocking=False)
 cache.clear()
 assert cache.get("name") is None and first.get(":1:name") == b"database 0"
+
+# counters in all groups, while a node is killed
+counters = [f"counter:{i}" for i in range(64)]
+cache.set_many(dict.fromkeys(counters, 0), timeout=None)
+print("running", flush=True)
+rounds = 0
+is_last = False
+while not is_last:
+    is_last = bool(select.select([sys.stdin], [], [], 0)[0])
+    rounds += 1
+    assert all(cache.incr(counter) == rounds for counter in counters)
+assert cache.get_many(counters) == dict.fromkeys(counters, rounds)
 print("ok")

@@ -21,12 +21,20 @@ if $PROGRAM_NAME == __FILE__
   worker = spawn("sidekiq", "-r", File.expand_path(__FILE__), "-q", "high", "-q", "low", out: :err)
   begin
     await("a heartbeat") { Sidekiq::ProcessSet.new.size == 1 }
-    20.times { |i| Note.set(queue: i.even? ? "high" : "low").perform_async(i) }
     Note.set(queue: "low").perform_async(-1)
-    await("each job once") do
-      Sidekiq.redis { |redis| redis.lrange("notes", 0, -1) }.map(&:to_i).sort == (0...20).to_a
-    end
     await("a planned retry") { Sidekiq::Stats.new.retry_size == 1 }
+
+    # jobs while a node is killed
+    puts "running"
+    $stdout.flush
+    sent = (0..).find do |i|
+      is_last = IO.select([$stdin], nil, nil, 0.05) && i >= 20
+      Note.set(queue: i.even? ? "high" : "low").perform_async(i)
+      is_last
+    end
+    await("each job once") do
+      Sidekiq.redis { |redis| redis.lrange("notes", 0, -1) }.map(&:to_i).sort == (0..sent).to_a
+    end
   ensure
     Process.kill("TERM", worker)
     Process.wait(worker)

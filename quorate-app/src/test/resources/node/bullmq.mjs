@@ -1,6 +1,6 @@
 // Processes jobs of BullMQ: bullmq.mjs PORT... of the cluster's nodes, which has Redis Cluster's
 // protocol. Prints "running" when a node may be killed, and reads a line when it has come back.
-// A single PORT is a plain port: then BullMQ has its default settings, and no node is killed.
+// A single PORT is a plain port: then BullMQ has its default settings, and must see no error.
 import { Queue, QueueEvents, Worker, FlowProducer } from 'bullmq';
 import { Cluster } from 'ioredis';
 import assert from 'node:assert/strict';
@@ -75,10 +75,8 @@ const flow = await flows.add({
 assert.deepEqual(await flow.job.waitUntilFinished(events, 60_000), { to: 'parent' });
 
 // jobs while a node is killed and started again
-if (!isPlain) {
-  console.log('running');
-}
-let isBack = isPlain;
+console.log('running');
+let isBack = false;
 once(createInterface({ input: process.stdin }), 'line').then(() => (isBack = true));
 const least = isPlain ? 10 : 50;
 const ids = [];
@@ -86,6 +84,7 @@ for (let i = 0; !isBack || i < least; i++) {
   try {
     ids.push((await queue.add('plain', { to: `n${i}` })).id);
   } catch (error) {
+    assert.ok(!isPlain, error);
     console.error(`job ${i}: ${error.message}`);
   }
   await pause(20);
@@ -94,6 +93,7 @@ while (ids.some((id) => !done.has(id))) {
   await pause(50);
 }
 assert.ok(ids.length >= least);
+assert.ok(!isPlain || ids.every((id) => done.get(id) === 1));
 
 await Promise.all([worker.close(), events.close(), queue.close(), flows.close()]);
 console.log('ok');

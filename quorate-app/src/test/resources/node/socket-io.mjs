@@ -6,6 +6,7 @@ import { io as connect } from 'socket.io-client';
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const serve = async (port) => {
@@ -28,7 +29,19 @@ await once(client, 'connect');
 
 assert.equal((await far.server.fetchSockets()).length, 1);
 const numbers = [...Array(200).keys()];
-numbers.forEach((number) => far.server.to(rooms[number % rooms.length]).emit('number', number));
+const emit = (number) => far.server.to(rooms[number % rooms.length]).emit('number', number);
+numbers.forEach(emit);
+
+// events while a third node is killed
+console.log('running');
+let isOver = false;
+once(createInterface({ input: process.stdin }), 'line').then(() => (isOver = true));
+while (!isOver) {
+  await pause(20);
+  emit(numbers.length);
+  numbers.push(numbers.length);
+}
+assert.equal((await far.server.fetchSockets()).length, 1);
 while (received.length < numbers.length) {
   await pause(10);
 }

@@ -63,7 +63,7 @@ class ClientLibrariesIT {
     class JavaScript extends JavaScriptCases {}
 
     @Nested
-    class JobQueues extends JobQueueCases {}
+    class Applications extends ApplicationCases {}
 
     @Nested
     class PlainPort extends PlainPortCases {}

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// A Redis client in another language. The script prints `running` when a node may be killed, reads
-/// a line when the node has come back, and prints `ok` at the end.
+/// a line when it may end, and prints `ok` at the end.
 final class ClientScript implements AutoCloseable {
     private static final int MINUTES_MAX = 5;
 
@@ -49,7 +49,7 @@ final class ClientScript implements AutoCloseable {
         expect("running");
     }
 
-    /// Reports that the node has come back, and waits for the end.
+    /// Lets the script end, and waits for that.
     void finish() throws IOException {
         try (Writer in = process.outputWriter()) {
             in.write("back\n");
@@ -62,12 +62,13 @@ final class ClientScript implements AutoCloseable {
     }
 
     private void expect(String line) throws IOException {
-        assertThat(out.readLine()).as(() -> name + ": " + text(errors)).isEqualTo(line);
+        assertThat(out.readLine()).as(() -> name + ": " + errors()).isEqualTo(line);
     }
 
-    private static String text(Path file) {
+    /// What it has printed about failures.
+    String errors() {
         try {
-            return Files.readString(file);
+            return Files.readString(errors);
         } catch (IOException e) {
             return e.toString();
         }

@@ -4,28 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.DevProcess;
-import dev.quorate.app.cluster.ReadyFile;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPubSub;
 import redis.clients.jedis.Pipeline;
 
-/// What applications expect of one server holds across the nodes. Needs the packages
-/// python3-django-redis and prometheus-redis-exporter.
+/// What applications expect of one server holds across the nodes.
 abstract class PlainPortCases {
     private static final int MESSAGES = 300;
 
@@ -99,68 +89,5 @@ abstract class PlainPortCases {
         }
         assertThat(received.subList(1, received.size()))
                 .isEqualTo(IntStream.range(0, MESSAGES).mapToObj(Integer::toString).toList());
-    }
-
-    @Test
-    void aCacheWorksInDatabaseOneWhileANodeIsDown(@TempDir Path directory) throws IOException {
-        DevProcess dev = ClientLibrariesIT.emptyCluster();
-        ReadyFile.Node down = dev.ready().nodes().getLast();
-        ClientScript.install("/django_cache.py", directory.resolve("django_cache.py"));
-        Clusters.kill(down);
-        try {
-            String plain = ClientLibrariesIT.emptyCluster().ready().nodes().getFirst().plain();
-            try (ClientScript script =
-                    new ClientScript(
-                            directory,
-                            directory.resolve("errors"),
-                            List.of(
-                                    "env",
-                                    "REDIS_URL=redis://" + plain,
-                                    "/usr/bin/python3",
-                                    "django_cache.py"))) {
-                script.awaitEnd();
-            }
-        } finally {
-            Clusters.restart(down);
-            Clusters.awaitReady(down);
-        }
-    }
-
-    @Test
-    void theExporterFindsItsFigures(@TempDir Path directory) throws IOException {
-        DevProcess dev = ClientLibrariesIT.emptyCluster();
-        try (Jedis client = connect(dev, 0)) {
-            client.select(2);
-            client.setex("session", 600, "x");
-        }
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
-        try (var _ =
-                new ClientScript(
-                        directory,
-                        directory.resolve("errors"),
-                        List.of(
-                                "prometheus-redis-exporter",
-                                "-web.listen-address",
-                                address,
-                                "-redis.addr",
-                                "redis://" + dev.ready().nodes().getFirst().plain()))) {
-            await().atMost(Clusters.READY)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> {
-                        try (InputStream in =
-                                URI.create("http://" + address + "/metrics").toURL().openStream()) {
-                            assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                                    .contains(
-                                            "redis_up 1",
-                                            "redis_db_keys_expiring{db=\"db2\"} 1",
-                                            "redis_blocked_clients",
-                                            "redis_keyspace_hits_total",
-                                            "redis_cpu_user_seconds_total");
-                        }
-                    });
-        }
     }
 }

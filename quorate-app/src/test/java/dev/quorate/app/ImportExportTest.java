@@ -75,6 +75,9 @@ class ImportExportTest {
             end
             redis.call('XGROUP', 'CREATE', 'long stream', 'readers', 0)
             redis.call('XREADGROUP', 'GROUP', 'readers', 'one', 'STREAMS', 'long stream', '>')
+            for i = 1, 600 do
+                redis.call('RPUSH', 'one of many ' .. i, i)
+            end
             redis.call('SET', '\\0\\255\\r\\n', '')
             """;
 
@@ -260,6 +263,18 @@ class ImportExportTest {
             assertThat(proxy.hasFaultsLeft()).isFalse();
         }
         assertThat(target.digest()).isEqualTo(source.digest());
+    }
+
+    @Test
+    void readsOfARefusedTransactionAreSentSingly() throws IOException {
+        source.run("MSET a 1 b 2 c 3 d 4 e 5 f 6 g 7 h 8");
+        try (FaultyProxy proxy = new FaultyProxy(target.port())) {
+            proxy.replace("*2\r\n:-1\r\n:-1", "-EXECABORT the reply is too large");
+
+            expect(0, "import", source.save(), "--to", proxy.url());
+
+            assertThat(proxy.hasFaultsLeft()).isFalse();
+        }
     }
 
     @Test

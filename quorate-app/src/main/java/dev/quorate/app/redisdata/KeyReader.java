@@ -6,6 +6,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,9 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads whole keys with ordinary commands: the next page of all keys in one pipeline.
+/// Reads whole keys with ordinary commands: the next page of all keys together.
 final class KeyReader {
     private static final int PAGE_ELEMENTS = 1_000;
+    private static final int TRANSACTION_READS = 250;
     private static final long MISSING = -2;
 
     private KeyReader() {}
@@ -50,7 +52,7 @@ final class KeyReader {
 
     /// Those of the keys that exist. A value that cannot be read is [RdbValue.Unsupported].
     static Map<Bytes, RdbKey> read(RetryingClient client, int database, List<Bytes> names) {
-        List<Reply> types = each(client, database, "type", names);
+        List<Reply> types = together(client, database, "type", names);
         return read(client, database, names, types.stream().map(Replies::text).toList());
     }
 
@@ -58,7 +60,7 @@ final class KeyReader {
     static Map<Bytes, RdbKey> read(
             RetryingClient client, int database, List<Bytes> names, List<String> types) {
         Map<Bytes, RdbKey> keys = new HashMap<>();
-        List<Reply> expiries = each(client, database, "pexpiretime", names);
+        List<Reply> expiries = together(client, database, "pexpiretime", names);
         List<Reading> open = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             Bytes name = names.get(i);
@@ -85,12 +87,52 @@ final class KeyReader {
         return client.each(database, names.stream().map(name -> words(command, name)).toList());
     }
 
+    private static List<Reply> together(
+            RetryingClient client, int database, String command, List<Bytes> names) {
+        return together(
+                client, database, names, names.stream().map(name -> words(command, name)).toList());
+    }
+
+    /// The replies to one read of each key. Reads are sent in `MULTI`: in a pipeline, a node
+    /// reserves the largest possible reply for each, and so runs only few at a time.
+    private static List<Reply> together(
+            RetryingClient client, int database, List<Bytes> names, List<List<Bytes>> reads) {
+        List<Reply> replies = new ArrayList<>(reads.size());
+        for (int from = 0; from < reads.size(); from += TRANSACTION_READS) {
+            int to = Math.min(reads.size(), from + TRANSACTION_READS);
+            List<List<Bytes>> some = reads.subList(from, to);
+            // within one slot, `MULTI` would write to the log
+            boolean spansSlots =
+                    names.subList(from, to).stream()
+                                    .map(name -> KeySlot.of(name.toByteArray()))
+                                    .distinct()
+                                    .count()
+                            > 1;
+            List<Reply> executed = spansSlots ? transact(client, database, some) : null;
+            replies.addAll(executed == null ? client.each(database, some) : executed);
+        }
+        return replies;
+    }
+
+    /// Null if the transaction is refused, as when its reply is too large.
+    private static @Nullable List<Reply> transact(
+            RetryingClient client, int database, List<List<Bytes>> reads) {
+        List<List<Bytes>> commands = new ArrayList<>(reads);
+        commands.addFirst(KeyWriter.MULTI);
+        commands.add(words("exec"));
+        Reply reply = client.run(database, List.of(commands)).getFirst().getLast();
+        return reply instanceof Reply.Sequence(List<Reply> items) ? items : null;
+    }
+
     /// Returns the keys that have more pages.
     private static List<Reading> readPages(
             RetryingClient client, int database, List<Reading> open, Map<Bytes, RdbKey> keys) {
         List<Reply> replies =
-                client.each(
-                        database, open.stream().map(one -> one.pages.request(one.count)).toList());
+                together(
+                        client,
+                        database,
+                        open.stream().map(one -> one.name).toList(),
+                        open.stream().map(one -> one.pages.request(one.count)).toList());
         List<Reading> incomplete = new ArrayList<>();
         for (int i = 0; i < open.size(); i++) {
             Reading one = open.get(i);

@@ -3,7 +3,6 @@ package dev.quorate.app.redisdata;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,8 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Several connections to the plain port of a cluster. Each has its own slots, so that their
-/// commands never wait for the same locks.
+/// Several connections to the plain port of a cluster.
 final class ParallelClients implements AutoCloseable {
     private static final int CONNECTIONS = 4;
 
@@ -48,21 +46,12 @@ final class ParallelClients implements AutoCloseable {
             List<K> keys,
             Function<K, Bytes> name,
             BiFunction<RetryingClient, List<K>, List<R>> work) {
-        List<List<K>> parts = new ArrayList<>();
-        clients.forEach(_ -> parts.add(new ArrayList<>()));
-        for (K key : keys) {
-            parts.get(KeySlot.of(name.apply(key).toByteArray()) * CONNECTIONS / KeySlot.COUNT)
-                    .add(key);
-        }
         List<CompletableFuture<List<R>>> running = new ArrayList<>();
-        for (int i = 0; i < CONNECTIONS; i++) {
-            RetryingClient client = clients.get(i);
-            List<K> part = parts.get(i);
-            if (!part.isEmpty()) {
-                running.add(
-                        CompletableFuture.supplyAsync(
-                                () -> work.apply(client, part), Thread::startVirtualThread));
-            }
+        for (List<K> part : KeyPartition.of(keys, name, CONNECTIONS)) {
+            RetryingClient client = clients.get(running.size());
+            running.add(
+                    CompletableFuture.supplyAsync(
+                            () -> work.apply(client, part), Thread::startVirtualThread));
         }
         try {
             CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)).join();

@@ -22,6 +22,7 @@ public final class ClientRegistry {
     private final PubSub pubSub;
     private final Users users;
     private final ScriptCache scripts = new ScriptCache();
+    private final NodeScripts nodeScripts;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<ClientSession, Channel> connected =
             new ConcurrentSkipListMap<>(Comparator.comparingLong(ClientSession::id));
@@ -32,6 +33,7 @@ public final class ClientRegistry {
     /// Creates the registry of a server without clients.
     public ClientRegistry(Cluster cluster, KvServerOptions options) {
         this.pubSub = new PubSub(cluster);
+        this.nodeScripts = new NodeScripts(cluster, scripts);
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
         this.largeMemory = new ClientMemory(options.clientBytesMax());
@@ -125,6 +127,10 @@ public final class ClientRegistry {
 
     public ScriptCache scripts() {
         return scripts;
+    }
+
+    public NodeScripts nodeScripts() {
+        return nodeScripts;
     }
 
     /// Registers a client until its connection is closed.

@@ -301,7 +301,7 @@ public final class ClientSession {
         return switch (subcommand) {
             case "id" -> new Reply.Int(id);
             case "getname" -> name.isEmpty() ? Reply.NIL : Reply.text(name);
-            case "info" -> Reply.text(describe(nowNanos) + "\n");
+            case "info" -> new Reply.Verbatim(describe(nowNanos) + "\n");
             case "setname" -> {
                 name = checkName(request.get(2));
                 yield Reply.OK;

@@ -19,9 +19,12 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -35,10 +38,16 @@ public final class QueuedTransaction {
     /// Memory of a queued argument beside its bytes.
     private static final int ARGUMENT_BYTES = 128;
 
-    private static final Reply QUEUED = new Reply.Simple("QUEUED");
+    /// The reply to a command within a transaction.
+    public static final Reply QUEUED = new Reply.Simple("QUEUED");
+
     private static final int NO_SLOT = -1;
 
     private final List<Queued> steps = new ArrayList<>();
+
+    /// Plans that replace those of some steps, by position.
+    private final Map<Integer, CompletableFuture<Plan>> replacements = new HashMap<>();
+
     private WatchedVersions watched = new WatchedVersions();
     private int slot = NO_SLOT;
     private int watchedSlot = NO_SLOT;
@@ -148,6 +157,27 @@ public final class QueuedTransaction {
         return taken;
     }
 
+    /// Lets any thread replace the plan of the last command by another one for the same slot.
+    /// Unless that is done before `EXEC`, the transaction is aborted.
+    public CompletableFuture<Plan> replaceLast() {
+        CompletableFuture<Plan> plan = new CompletableFuture<>();
+        replacements.put(steps.size() - 1, plan);
+        return plan;
+    }
+
+    private void applyReplacements() {
+        replacements.forEach((position, plan) -> {
+            if (isAborted || !plan.isDone()) {
+                abort();
+            } else {
+                Queued old = steps.get(position);
+                steps.set(
+                        position,
+                        new Queued(old.spec(), old.request(), plan.join(), old.mapping()));
+            }
+        });
+    }
+
     /// Counts a request towards the memory of all clients, until the transaction ends.
     ///
     /// @return its size
@@ -202,6 +232,7 @@ public final class QueuedTransaction {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
         }
+        applyReplacements();
         boolean wasAborted = isAborted;
         int keySlot = slot == NO_SLOT ? watchedSlot : slot;
         int target = keySlot == NO_SLOT ? channelSlot : keySlot;
@@ -322,6 +353,7 @@ public final class QueuedTransaction {
         longBytes = 0;
         size = RequestSize.NONE;
         steps.clear();
+        replacements.clear();
         if (watchedSlot != NO_SLOT) {
             watched = new WatchedVersions();
         }

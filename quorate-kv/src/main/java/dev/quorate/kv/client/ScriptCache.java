@@ -61,6 +61,11 @@ public final class ScriptCache {
         }
     }
 
+    /// Log time of the last `SCRIPT FLUSH` that this node has seen.
+    synchronized long flushedMicros() {
+        return flushedMicros;
+    }
+
     /// Returns true at most once per second; the caller then looks for a `SCRIPT FLUSH`.
     public synchronized boolean isCheckDue(long wallMicros) {
         boolean isDue = Math.abs(wallMicros - checkedMicros) >= CHECK_MICROS;

@@ -247,6 +247,7 @@ public final class Users {
                     DataRequests.checkChannels(List.of(RuleText.bytes(one)));
                 }
             }
+            changed.checkNew(rule);
             changed = changed.with(rule);
         }
         String text = changed.stored();

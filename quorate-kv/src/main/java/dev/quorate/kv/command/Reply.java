@@ -92,6 +92,10 @@ public sealed interface Reply {
     /// Bytes.
     record Bulk(Bytes value) implements Reply {}
 
+    /// Text for people, such as that of `INFO`; [Bulk] in protocol versions without this type. No
+    /// state machine returns it.
+    record Verbatim(String text) implements Reply {}
+
     /// A sequence.
     record Sequence(List<Reply> items) implements Reply {
         public Sequence {
@@ -176,6 +180,7 @@ public sealed interface Reply {
         return switch (reply) {
             case Nil _, NoSequence _, Int _, Real _ -> HEADER_BYTES;
             case Simple(String text) -> HEADER_BYTES + text.length();
+            case Verbatim(String text) -> HEADER_BYTES + text.length();
             case AnyError error -> HEADER_BYTES + error.text().length();
             case Bulk(Bytes value) -> HEADER_BYTES + value.length();
             case Sequence(List<Reply> items) -> sizeBytes(items);

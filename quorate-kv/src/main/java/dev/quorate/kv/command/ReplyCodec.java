@@ -72,6 +72,7 @@ public final class ReplyCodec {
             case Reply.TooLarge(long bytes) -> out.u8(TOO_LARGE).i64(bytes);
             case Reply.AnyError error -> out.u8(ERROR).bytes(Bytes.utf8(error.text()));
             case Reply.Int(long value) -> out.u8(NUMBER).i64(value);
+            case Reply.Verbatim(String text) -> write(Reply.text(text), out);
             case Reply.Bulk(Bytes value) -> out.u8(BULK).bytes(value);
             case Reply.Sequence(List<Reply> items) -> write(SEQUENCE, items, out);
             case Reply.Real(double value) -> out.u8(REAL).i64(Double.doubleToLongBits(value));

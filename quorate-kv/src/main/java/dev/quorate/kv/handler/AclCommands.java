@@ -30,6 +30,19 @@ final class AclCommands {
     private static final long ANSWER_BYTES = 64 << 10;
     private static final int LOG_ENTRIES = 10;
     private static final String UNKNOWN_NAME = "Unknown command or category name in ACL";
+
+    /// Commands of Redis 7.0 that do not exist here. Rules may name them, so that those of a Redis
+    /// server can be copied.
+    private static final Set<String> ONLY_IN_REDIS =
+            Set.of(
+                    """
+                    bgrewriteaof bgsave failover fcall fcall_ro function geoadd geodist geohash geopos
+                    georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore
+                    lastsave latency lcs lolwut migrate module monitor pfdebug pfselftest psync replconf
+                    replicaof restore-asking save shutdown slaveof swapdb sync
+                    """
+                            .split("\\s+"));
+
     private static final int PASSWORD_BITS = 256;
     private static final int PASSWORD_BITS_MAX = 4_096;
 
@@ -115,7 +128,7 @@ final class AclCommands {
         String[] parts = name.split("\\|", -1);
         CommandSpec spec = table.find(Bytes.utf8(parts[0]));
         if (spec == null) {
-            return UNKNOWN_NAME;
+            return ONLY_IN_REDIS.contains(parts[0]) ? "" : UNKNOWN_NAME;
         }
         if (parts.length == 1) {
             return "";
@@ -218,7 +231,7 @@ final class AclCommands {
         }
         return Reply.map(
                 Reply.text("flags"),
-                texts(flags),
+                new Reply.Members(flags.stream().map(Reply::text).toList()),
                 Reply.text("passwords"),
                 texts(rules.passwords()),
                 Reply.text("commands"),

@@ -76,7 +76,7 @@ final class ClientCommands {
         } else if (!options.isEmpty()) {
             throw RefusedException.syntax();
         }
-        return Reply.text(
+        return new Reply.Verbatim(
                 clients.sessions().stream()
                         .filter(wanted)
                         .map(client -> client.describe(now) + "\n")

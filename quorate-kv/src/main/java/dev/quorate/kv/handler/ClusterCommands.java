@@ -56,14 +56,14 @@ final class ClusterCommands {
         return switch (subcommand) {
             case "slots" -> slots(topology);
             case "shards" -> shards(topology);
-            case "nodes" -> Reply.text(lines(topology, topology.nodes(), role));
+            case "nodes" -> new Reply.Verbatim(lines(topology, topology.nodes(), role));
             case "replicas", "slaves" -> replicas(topology, request.get(2).toUtf8(), role);
             case "myshardid" -> {
                 Topology.Node self = topology.self(role);
                 Topology.Node master = topology.masterOf(self);
                 yield Reply.text((master == null ? self : master).redisId());
             }
-            case "info" -> Reply.text(info(topology));
+            case "info" -> new Reply.Verbatim(info(topology));
             case "keyslot" -> new Reply.Int(KeySlot.of(request.get(2).toByteArray()));
             default -> Reply.text(topology.self(role).redisId());
         };

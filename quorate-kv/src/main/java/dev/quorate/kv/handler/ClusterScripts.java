@@ -1,5 +1,6 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.client.NodeScripts;
 import dev.quorate.kv.client.ScriptCache;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -11,9 +12,15 @@ import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Connects the scripts of this node with the cluster's list, which the plain port uses from
-/// cluster version 4 on. Each future gives `OK` or the error of the cluster, and never fails.
-record ClusterScripts(ScriptCache cache, ShardRoute route) {
+/// Connects the scripts of this node with the cluster's list and the other nodes, which the plain
+/// port uses from cluster version 4 on. Each future gives `OK` or the error of the cluster, and
+/// never fails.
+record ClusterScripts(ScriptCache cache, NodeScripts nodes, ShardRoute route) {
+    static ClusterScripts of(CommandDispatcher server) {
+        return new ClusterScripts(
+                server.clients().scripts(), server.clients().nodeScripts(), server.route());
+    }
+
     /// `SCRIPT LOAD`.
     CompletableFuture<Reply> load(String name, CompiledScript script) {
         return write(ScriptCall.ScriptMode.LOAD, script.text())
@@ -30,8 +37,26 @@ record ClusterScripts(ScriptCache cache, ShardRoute route) {
                 .thenApply(reply -> observe("", reply));
     }
 
-    /// Adds the listed script with a name to the cache, if there is one.
-    CompletableFuture<Reply> fetch(String name) {
+    /// Adds the scripts with these names to the cache, as far as the list or another node has them.
+    CompletableFuture<Reply> fetch(List<String> names) {
+        return CompletableFuture.supplyAsync(() -> fetchNow(names), route.scheduler()::spawn);
+    }
+
+    /// Reads one script after the other, so that few texts are under way.
+    private Reply fetchNow(List<String> names) {
+        for (String name : names) {
+            if (route.scheduler().join(fetchListed(name)) instanceof Reply.AnyError error) {
+                return error;
+            }
+        }
+        List<String> missing = names.stream().filter(name -> cache.find(name) == null).toList();
+        if (!missing.isEmpty()) {
+            nodes.fetch(missing);
+        }
+        return Reply.OK;
+    }
+
+    private CompletableFuture<Reply> fetchListed(String name) {
         ScriptCall call =
                 ScriptCall.ofList(
                         ScriptCall.ScriptMode.FIND, Bytes.EMPTY, List.of(Bytes.utf8(name)));
@@ -42,7 +67,7 @@ record ClusterScripts(ScriptCache cache, ShardRoute route) {
     /// Looks for a `SCRIPT FLUSH` on another node now and then, without waiting for the result.
     void watchForFlush() {
         if (cache.isCheckDue(route.scheduler().wallMicros())) {
-            var _ = fetch("");
+            var _ = fetchListed("");
         }
     }
 

@@ -95,7 +95,8 @@ public final class CommandDispatcher {
                         options.deadline(),
                         options.reads(),
                         options.readOnly(),
-                        role);
+                        role,
+                        clients.pubSub().nodes()::receivers);
         this.pubSubCommands = new PubSubCommands(clients, route);
         this.keyspace = new KeyspaceCommands(this::scope, route, role);
         // its steps run one after the other, and cannot be retried together
@@ -107,7 +108,8 @@ public final class CommandDispatcher {
                                 options.deadline(),
                                 options.reads(),
                                 options.readOnly(),
-                                role),
+                                role,
+                                clients.pubSub().nodes()::receivers),
                         this::valueBytesMax);
         this.topology = topologyOf(cluster.view(), Map.of());
     }
@@ -291,15 +293,19 @@ public final class CommandDispatcher {
     private Plan inTransaction(CommandPlanner planner, Call call, List<Bytes> request)
             throws RefusedException {
         return switch (call.spec().dispatch().inTransaction()) {
-            case QUEUED ->
-                    call.transaction()
-                            .add(
-                                    call.session(),
-                                    call.spec(),
-                                    request,
-                                    queued(planner, call),
-                                    route,
-                                    memory());
+            case QUEUED -> {
+                Plan fetching = scripting.queueAfterFetch(call, request);
+                yield fetching != null
+                        ? fetching
+                        : call.transaction()
+                                .add(
+                                        call.session(),
+                                        call.spec(),
+                                        request,
+                                        queued(planner, call),
+                                        route,
+                                        memory());
+            }
             case REFUSED ->
                     throw RefusedException.because(
                             "ERR " + call.spec().name() + " is not allowed in a transaction");

@@ -9,6 +9,7 @@ import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.DumpedValue;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -57,8 +58,8 @@ final class CrossSlotBeforeV4 {
         };
     }
 
-    private static Plan inSteps(Callable<Reply> action) {
-        return KeyTransfer.blocking(action, Limits.SMALL_ANSWER_BYTES_MAX, /* isRead= */ false);
+    private Plan inSteps(Callable<Reply> action) {
+        return transfer.blocking(action, Limits.SMALL_ANSWER_BYTES_MAX, /* isRead= */ false);
     }
 
     /// Makes the reply from those of the parts.

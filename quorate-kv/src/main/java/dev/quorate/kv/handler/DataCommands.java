@@ -11,6 +11,7 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.List;
 
 /// Plans requests with keys.
@@ -31,6 +32,9 @@ final class DataCommands {
             return isQueued
                     ? new Plan.Write(message.slot(), new KvWrite.Call(message))
                     : call.server().pubSub().publish(spec, message);
+        }
+        if (spec.name().equals("dump") && route.version() < ClusterVersion.V4) {
+            return call.server().keyTransfer().planDump(request);
         }
         boolean spansSlots = route.spansSlots();
         if (!spansSlots && !isQueued && call.server().role() == ListenerRole.PLAIN) {

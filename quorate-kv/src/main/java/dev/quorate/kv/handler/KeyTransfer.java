@@ -18,6 +18,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.DumpedValue;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -28,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Executes `DUMP` and `RESTORE`, with which cluster clients take a value out of its slot.
+/// Executes `RESTORE`, and reads whole values before cluster version 4.
 final class KeyTransfer {
     private static final CommandFamily<CommandPlanner> GENERIC =
             new CommandFamily<>(CommandGroup.GENERIC);
@@ -36,15 +37,6 @@ final class KeyTransfer {
     /// The definitions of these commands.
     static final List<CommandDefinition<CommandPlanner>> COMMANDS =
             List.of(
-                    GENERIC.read("dump", 2)
-                            .key(1)
-                            .inTransaction(InTransaction.REFUSED)
-                            .doc(
-                                    "2.6.0",
-                                    "O(N)",
-                                    "Returns the value of a key as bytes for RESTORE.")
-                            .differs("In a format of Quorate, with at most 31 MiB.")
-                            .runs(call -> call.server().keyTransfer().planDump(call.request())),
                     GENERIC.write("restore", -4, DENYOOM)
                             .key(1)
                             .inTransaction(InTransaction.REFUSED)
@@ -54,10 +46,6 @@ final class KeyTransfer {
                                     "Takes payloads of Quorate and of Redis. The uncompressed"
                                             + " value must fit into one request.")
                             .runs(call -> call.server().keyTransfer().planRestore(call.request())));
-
-    /// A dump and its key are arguments of one request.
-    private static final int DUMP_BYTES_MAX =
-            Limits.REQUEST_BYTES_MAX - Limits.KEY_BYTES_MAX - 1_024;
 
     private static final long ANSWER_BYTES = 64;
 
@@ -76,7 +64,8 @@ final class KeyTransfer {
         return KeySlot.of(key.toByteArray());
     }
 
-    private Plan planDump(List<Bytes> request) throws RefusedException {
+    /// `DUMP` before cluster version 4, from which on groups execute it.
+    Plan planDump(List<Bytes> request) throws RefusedException {
         DataRequests.checkLengths(request.subList(1, 2));
         return blocking(() -> dump(request.get(1)), Limits.ANSWER_BYTES_MAX, true);
     }
@@ -98,15 +87,9 @@ final class KeyTransfer {
     }
 
     /// Several commands of a group follow each other, so they need a thread.
-    static Plan blocking(Callable<Reply> action, long answerBytes, boolean isRead) {
+    Plan blocking(Callable<Reply> action, long answerBytes, boolean isRead) {
         return new Plan.Exclusive(
-                () -> {
-                    CompletableFuture<Reply> answer = new CompletableFuture<>();
-                    Thread.ofVirtual()
-                            .name("quorate-redis-transfer")
-                            .start(() -> answer.complete(result(action)));
-                    return answer;
-                },
+                () -> CompletableFuture.supplyAsync(() -> result(action), route.scheduler()::spawn),
                 answerBytes,
                 isRead);
     }
@@ -147,13 +130,7 @@ final class KeyTransfer {
 
     private Reply dump(Bytes key) throws RefusedException {
         DumpedValue value = read(key);
-        if (value == null) {
-            return Reply.NIL;
-        }
-        Bytes dump = value.encode();
-        return dump.length() <= DUMP_BYTES_MAX
-                ? new Reply.Bulk(dump)
-                : new Reply.Failure("ERR the value exceeds " + DUMP_BYTES_MAX + " bytes");
+        return value == null ? Reply.NIL : value.reply();
     }
 
     /// The value of a key; null if there is none.
@@ -195,7 +172,7 @@ final class KeyTransfer {
     }
 
     private Reply ask(Bytes key, KvQuery query) {
-        return route.read(slotOf(key), query, /* allowReplica= */ false).join();
+        return route.scheduler().join(route.read(slotOf(key), query, /* allowReplica= */ false));
     }
 
     private Step step(List<Bytes> words) throws RefusedException {
@@ -253,7 +230,7 @@ final class KeyTransfer {
 
     /// Executes a transaction, and returns false if a watched key has changed.
     boolean isDone(Bytes key, KvWrite.Transaction transaction) throws RefusedException {
-        Reply reply = succeeded(route.write(slotOf(key), transaction).join());
+        Reply reply = succeeded(route.scheduler().join(route.write(slotOf(key), transaction)));
         if (reply instanceof Reply.Sequence(List<Reply> answers)) {
             for (Reply answer : answers) {
                 succeeded(answer);

@@ -5,8 +5,10 @@ import static dev.quorate.kv.request.CommandFlag.SKIP_MONITOR;
 import static dev.quorate.kv.request.CommandFlag.STALE;
 
 import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.QueuedTransaction;
 import dev.quorate.kv.client.ScriptCache;
 import dev.quorate.kv.command.Decimal;
+import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.request.AclCategory;
@@ -28,6 +30,7 @@ import dev.quorate.types.Limits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// `EVAL`, `SCRIPT` and their variants.
 final class ScriptingCommands {
@@ -86,7 +89,7 @@ final class ScriptingCommands {
         return call -> call.server().scripting().run(call, isNamed);
     }
 
-    private Plan run(Call client, boolean isNamed) throws RefusedException {
+    private ScriptRequest requestOf(Call client) throws RefusedException {
         List<Bytes> request = client.request();
         ShardRoute route = client.server().route();
         long count = Decimal.parse(request.get(2)).orElseThrow(RefusedException::notAnInteger);
@@ -102,17 +105,22 @@ final class ScriptingCommands {
                 keys.isEmpty()
                         ? ownSlot()
                         : new DataRequests(valueBytesMax, route.spansSlots()).firstSlot(keys);
-        ScriptRequest planned =
-                new ScriptRequest(
-                        route,
-                        slot,
-                        keys,
-                        request.subList(3 + keys.size(), request.size()),
-                        valueBytesMax,
-                        Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
-                        client.session().database().number(),
-                        client.spec().has(CommandFlag.READONLY));
-        ClusterScripts cluster = new ClusterScripts(scripts, route);
+        return new ScriptRequest(
+                route,
+                slot,
+                keys,
+                request.subList(3 + keys.size(), request.size()),
+                valueBytesMax,
+                Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
+                client.session().database().number(),
+                client.spec().has(CommandFlag.READONLY));
+    }
+
+    private Plan run(Call client, boolean isNamed) throws RefusedException {
+        List<Bytes> request = client.request();
+        ShardRoute route = client.server().route();
+        ScriptRequest planned = requestOf(client);
+        ClusterScripts cluster = ClusterScripts.of(client.server());
         if (!isNamed) {
             CompiledScript script = CompiledScript.of(request.get(1));
             boolean isNew =
@@ -133,7 +141,7 @@ final class ScriptingCommands {
         }
         return new Plan.Exclusive(
                 () ->
-                        cluster.fetch(name)
+                        cluster.fetch(List.of(name))
                                 .thenCompose(fetched -> runFetched(planned, name, fetched)),
                 Limits.SMALL_VALUE_BYTES_MAX,
                 false);
@@ -148,6 +156,54 @@ final class ScriptingCommands {
         return request.execute(script);
     }
 
+    /// Queues an `EVALSHA` whose script this node must fetch first. The client gets `QUEUED` after
+    /// that, or the error of the cluster, which aborts the transaction.
+    ///
+    /// @param request as the client has sent it
+    /// @return null for any other command
+    @Nullable Plan queueAfterFetch(Call client, List<Bytes> request) throws RefusedException {
+        CommandDispatcher server = client.server();
+        if (!client.spec().name().startsWith("evalsha") || !server.route().spansSlots()) {
+            return null;
+        }
+        String name = CommandSpec.lower(request.get(1));
+        if (scripts.find(name) != null) {
+            return null;
+        }
+        ScriptRequest planned;
+        try {
+            planned = requestOf(client);
+        } catch (RefusedException _) {
+            return null; // it fails like a call of a known script
+        }
+        QueuedTransaction transaction = client.transaction();
+        Plan sameSlot = new Plan.Write(planned.slot(), new KvWrite.Delete(List.of()));
+        transaction.add(
+                client.session(),
+                client.spec(),
+                request,
+                sameSlot,
+                server.route(),
+                server.memory());
+        CompletableFuture<Plan> call = transaction.replaceLast();
+        return exclusive(
+                () -> ClusterScripts.of(server).fetch(List.of(name)),
+                () -> {
+                    call.complete(planFetched(planned, name));
+                    return QueuedTransaction.QUEUED;
+                },
+                1);
+    }
+
+    private Plan planFetched(ScriptRequest request, String name) {
+        CompiledScript script = scripts.find(name);
+        try {
+            return script == null ? new Plan.Answer(UNKNOWN_SCRIPT) : request.repeated(script);
+        } catch (RefusedException refused) {
+            return new Plan.Answer(refused.reply());
+        }
+    }
+
     /// A slot that this node leads, if there is one, so that the client is not redirected.
     private int ownSlot() {
         return Math.max(0, scope.get().next(0)) * KeySlot.PER_VSHARD;
@@ -156,15 +212,14 @@ final class ScriptingCommands {
     private Plan script(Call client) throws RefusedException {
         List<Bytes> request = client.request();
         List<Bytes> rest = request.subList(2, request.size());
-        ClusterScripts cluster = new ClusterScripts(scripts, client.server().route());
+        ClusterScripts cluster = ClusterScripts.of(client.server());
         boolean isShared = cluster.route().spansSlots() && !client.transaction().isOpen();
         return switch (CommandSpec.lower(request.get(1))) {
             case "load" -> load(rest, cluster, isShared);
             case "exists" -> {
                 List<String> names = rest.stream().map(CommandSpec::lower).toList();
                 yield isShared
-                        ? exclusive(
-                                () -> fetchAll(cluster, names), () -> exist(names), names.size())
+                        ? exclusive(() -> cluster.fetch(names), () -> exist(names), names.size())
                         : new Plan.Answer(exist(names));
             }
             case "flush" -> {
@@ -194,19 +249,6 @@ final class ScriptingCommands {
         return isShared
                 ? exclusive(() -> cluster.load(name, script), () -> Reply.text(name), 1)
                 : new Plan.Answer(Reply.text(name));
-    }
-
-    /// Fetches one script after the other, so that few texts are under way.
-    private static CompletableFuture<Reply> fetchAll(ClusterScripts cluster, List<String> names) {
-        CompletableFuture<Reply> all = CompletableFuture.completedFuture(Reply.OK);
-        for (String name : names) {
-            all =
-                    all.thenCompose(last ->
-                            last instanceof Reply.AnyError
-                                    ? CompletableFuture.completedFuture(last)
-                                    : cluster.fetch(name));
-        }
-        return all;
     }
 
     private Reply exist(List<String> names) {

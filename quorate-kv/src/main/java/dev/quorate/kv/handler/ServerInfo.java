@@ -7,6 +7,7 @@ import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.ExpiredKeys;
 import dev.quorate.kv.pubsub.Topic;
 import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.ListenerRole;
@@ -71,7 +72,7 @@ final class ServerInfo {
                                 text.append(name).append(':').append(value).append("\r\n"));
             }
         }
-        return Reply.text(text.toString());
+        return new Reply.Verbatim(text.toString());
     }
 
     private static boolean wants(List<String> sections, String section) {
@@ -162,6 +163,7 @@ final class ServerInfo {
         facts.put("total_net_input_bytes", counters.bytesIn());
         facts.put("total_net_output_bytes", counters.bytesOut());
         facts.put("rejected_connections", counters.connectionsRefused());
+        facts.put("expired_keys", ExpiredKeys.count());
         facts.put("evicted_keys", 0);
         facts.put("keyspace_hits", clients.liveCounters().hits.sum());
         facts.put("keyspace_misses", clients.liveCounters().misses.sum());

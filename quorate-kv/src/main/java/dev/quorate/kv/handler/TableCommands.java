@@ -91,14 +91,14 @@ final class TableCommands {
         return Reply.list(
                 Reply.text(spec.name()),
                 new Reply.Int(spec.arity()),
-                new Reply.Sequence(flags),
+                new Reply.Members(flags),
                 new Reply.Int(keys.first()),
                 new Reply.Int(keys.last()),
                 new Reply.Int(keys.step()),
-                new Reply.Sequence(categories),
-                new Reply.Sequence(tips),
-                Reply.list(),
-                Reply.list());
+                new Reply.Members(categories),
+                new Reply.Members(tips),
+                new Reply.Members(List.of()),
+                new Reply.Members(List.of()));
     }
 
     private Reply docs(List<Bytes> names) {

@@ -75,6 +75,7 @@ final class ExpiryIndex {
     void sweep(long micros, int max, Consumer<Bytes> remove) {
         List<Bytes> due = due(micros, max);
         due.stream().limit(max).map(Rows::keyOf).forEach(remove);
+        ExpiredKeys.add(Math.min(max, due.size()));
         firstMicros = due.size() > max ? Rows.expiryOf(due.get(max)) : seekExpiry(micros + 1);
         inexact = false;
     }

@@ -19,6 +19,9 @@ public interface HeldKeys {
     /// Announces keys that the request may not have named, so that they are fetched together.
     void use(List<Bytes> keys);
 
+    /// See [Receivers#count].
+    long receivers(Bytes channel, boolean isSharded);
+
     /// The first of some consecutive stamps for a new collection.
     long newStamps(Bytes key, int count);
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's keys, their events, and messages. They become visible when their
@@ -146,11 +147,16 @@ public final class KeyChanges {
         messages.truncate(to.messages());
     }
 
-    void set(Bytes key, Cell cell) {
+    /// @param isNew whether the event `new` precedes those of the command
+    void set(Bytes key, Cell cell, boolean isNew) {
         boolean isReported = !cell.isCollection() && valueBytes <= BYTES_MAX;
         Bytes content = isReported ? KeyChange.set(cell.value()) : KeyChange.SET_LARGE;
         valueBytes += content.length();
-        add(key, content, cause.apply(key));
+        List<KeyEvent> caused = cause.apply(key);
+        add(
+                key,
+                content,
+                isNew ? Stream.concat(Stream.of(KeyEvent.NEW), caused.stream()).toList() : caused);
     }
 
     void removed(Bytes key) {

@@ -226,7 +226,10 @@ public final class Keyspace {
         pending.put(row, content);
         changed.put(key, Optional.of(cell));
         if (!isMoving) {
-            changes.set(key, cell);
+            changes.set(
+                    key,
+                    cell,
+                    semantics.reportsNewKeys() && (old == null || !isLive(key, old, entryMicros)));
         }
     }
 

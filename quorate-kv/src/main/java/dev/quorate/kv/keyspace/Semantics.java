@@ -72,6 +72,11 @@ public record Semantics(int version) {
         return hasLargeValues() ? Limits.ANSWER_BYTES_MAX : Limits.SMALL_VALUE_BYTES_MAX;
     }
 
+    /// Whether a created key has the keyspace event `new`.
+    public boolean reportsNewKeys() {
+        return version >= ClusterVersion.V4;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -14,8 +14,8 @@ import java.util.Arrays;
 public record KeyspaceEvents(String text) {
     static final KeyspaceEvents NONE = new KeyspaceEvents("");
 
-    /// `K` and `E` choose the channels, the others the kinds of events. Those of `e`, `d`, `m` and
-    /// `n` never happen here.
+    /// `K` and `E` choose the channels, the others the kinds of events. Those of `e`, `d` and `m`
+    /// never happen here.
     private static final String LETTERS = "g$lshzxetdKEmn";
 
     /// What the letter `A` stands for.
@@ -63,7 +63,7 @@ public record KeyspaceEvents(String text) {
         Bytes key = Database.named(change.key());
         for (String event : change.content().toUtf8().split(",", -1)) {
             KeyEvent known = KeyEvent.named(event);
-            if (!hasAll && (known == null || text.indexOf(known.letter()) < 0)) {
+            if (known == null ? !hasAll : !includes(known.letter())) {
                 continue;
             }
             Bytes name = Bytes.utf8(event);
@@ -74,6 +74,10 @@ public record KeyspaceEvents(String text) {
                 receiver.message(channel("__keyevent@" + database + "__:", name), key);
             }
         }
+    }
+
+    private boolean includes(char letter) {
+        return text.indexOf(letter) >= 0 || (text.startsWith("A") && ALL.indexOf(letter) >= 0);
     }
 
     private static Bytes channel(String prefix, Bytes name) {

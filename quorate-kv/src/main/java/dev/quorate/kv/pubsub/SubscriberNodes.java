@@ -131,6 +131,14 @@ public final class SubscriberNodes {
         }
     }
 
+    /// The clients of all nodes that get a message of a channel.
+    public long receivers(Bytes channel, boolean isSharded) {
+        Destination to = new Destination(isSharded ? Topic.SHARD_CHANNEL : Topic.CHANNEL, channel);
+        return progress(new Progress(List.of(), List.of(to))).stream()
+                .mapToLong(List::getFirst)
+                .sum();
+    }
+
     /// The subscribers by name.
     ///
     /// @param isEverywhere false for those of this node only, which does not block

@@ -168,6 +168,30 @@ public record AccessRules(
         };
     }
 
+    /// Refuses a client's rule that [#with] accepts in stored rules, but that would not have the
+    /// intended effect.
+    public void checkNew(String rule) throws RefusedException {
+        AccessSelector before = isSelector(rule) ? AccessSelector.NOTHING : root;
+        for (String word : within(rule)) {
+            if (!word.matches("(?is)[~%&].*|(all|reset)(keys|channels)")) {
+                continue;
+            }
+            String problem = before.problemOf(word);
+            if (isSelector(rule) && word.endsWith(")")) {
+                problem = "A pattern of a selector cannot end with ')': write '[)]'";
+            }
+            if (!problem.isEmpty()) {
+                throw RefusedException.because(
+                        "ERR Error in ACL SETUSER modifier '" + rule + "': " + problem);
+            }
+            try {
+                before = before.with(word);
+            } catch (RefusedException _) {
+                throw syntax(rule);
+            }
+        }
+    }
+
     private static AccessSelector selector(String rule) throws RefusedException {
         if (!isSelector(rule)) {
             throw syntax(rule);

@@ -73,6 +73,20 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         };
     }
 
+    /// Why a further pattern would have no effect; empty if it has one, or the rule is no pattern.
+    String problemOf(String rule) {
+        boolean isKeys = rule.startsWith("~") || rule.startsWith("%");
+        List<String> all = isKeys ? EVERYTHING.keys : EVERYTHING.channels;
+        if ((isKeys || rule.startsWith("&"))
+                && all.equals(isKeys ? keys : channels)
+                && !all.contains(rule)) {
+            String kind = isKeys ? "keys" : "channels";
+            return "Adding a pattern after the * pattern (or the 'all%s' flag) is not valid and does not have any effect. Try 'reset%s' to start with an empty list of %s"
+                    .formatted(kind, kind, isKeys ? "patterns" : kind);
+        }
+        return "";
+    }
+
     private AccessSelector withKeys(List<String> rules) {
         List<String> all = rules.contains("~*") ? EVERYTHING.keys : rules;
         return new AccessSelector(all, channels, commands);
@@ -117,18 +131,19 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         }
         return spec.group() == CommandGroup.PUBSUB
                 ? channelRefusal(spec, request)
-                : keyRefusal(spec, request);
+                : keyRefusal(spec, request, version);
     }
 
-    private @Nullable RefusedException keyRefusal(CommandSpec spec, List<Bytes> request) {
+    private @Nullable RefusedException keyRefusal(
+            CommandSpec spec, List<Bytes> request, int version) {
         if (keys.equals(EVERYTHING.keys)) {
             return null;
         }
-        boolean reads = spec.access().readsKeys().test(request);
-        boolean writes =
-                !spec.has(CommandFlag.READONLY) && spec.group() != CommandGroup.TRANSACTIONS;
+        int position = 0;
         for (Bytes key : spec.keys(request)) {
-            if ((reads && !matches(keys, "%R~", key)) || (writes && !matches(keys, "%W~", key))) {
+            KeyRights needed = KeyRights.of(spec, request, position++, version);
+            if ((needed.reads() && !matches(keys, "%R~", key))
+                    || (needed.writes() && !matches(keys, "%W~", key))) {
                 return RefusedException.denied(
                         Reason.KEY,
                         key.toUtf8(),

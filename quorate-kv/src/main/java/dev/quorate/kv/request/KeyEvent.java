@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Events of Redis's keyspace notifications.
 public enum KeyEvent {
     EXPIRED("expired", 'x', Removal.ALONE),
+    NEW("new", 'n', Removal.ONLY_DEL),
     DEL("del", 'g', Removal.ONLY_DEL),
     EXPIRE("expire", 'g', Removal.ONLY_DEL),
     PERSIST("persist", 'g', Removal.THEN_DEL),

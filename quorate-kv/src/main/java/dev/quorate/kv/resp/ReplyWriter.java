@@ -18,10 +18,10 @@ public final class ReplyWriter {
             case Reply.Simple(String text) -> text("+" + oneLine(text), out);
             case Reply.AnyError error -> text("-" + oneLine(error.text()), out);
             case Reply.Int(long value) -> header(':', value, out);
-            case Reply.Bulk(Bytes value) -> {
-                header('$', value.length(), out);
-                out.writeBytes(value.asBuffer());
-                end(out);
+            case Reply.Bulk(Bytes value) -> string('$', value, out);
+            case Reply.Verbatim(String text) -> {
+                boolean isTyped = protocol == Protocol.RESP3;
+                string(isTyped ? '=' : '$', Bytes.utf8(isTyped ? "txt:" + text : text), out);
             }
             case Reply.Sequence(List<Reply> items) -> {
                 header('*', items.size(), out);
@@ -70,6 +70,12 @@ public final class ReplyWriter {
     public static void writeMessage(List<Reply> items, Protocol protocol, ByteBuf out) {
         header(protocol == Protocol.RESP3 ? '>' : '*', items.size(), out);
         items.forEach(item -> write(item, protocol, out));
+    }
+
+    private static void string(char type, Bytes value, ByteBuf out) {
+        header(type, value.length(), out);
+        out.writeBytes(value.asBuffer());
+        end(out);
     }
 
     private static void header(char type, long value, ByteBuf out) {

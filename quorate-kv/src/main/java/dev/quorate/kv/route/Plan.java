@@ -86,7 +86,10 @@ public sealed interface Plan {
                     case KvWrite.Step.Change(KvWrite.Delete _),
                             KvWrite.Step.Change(KvWrite.SetMany _) ->
                             slots.vshards().size() == 1;
-                    default -> slots.size() == 1 && !StepKeys.hasPatterns(step);
+                    default ->
+                            slots.size() == 1
+                                    && !StepKeys.hasPatterns(step)
+                                    && !StepKeys.countsReceivers(step);
                 };
         return isLocal ? of(slot, step) : new Across(request);
     }

@@ -12,6 +12,7 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
@@ -84,7 +85,8 @@ public final class ShardRoute {
             Duration deadline,
             ReadLevel reads,
             ReadLevel readOnly,
-            ListenerRole role) {
+            ListenerRole role,
+            Receivers receivers) {
         this.cluster = cluster;
         this.shards = shards;
         this.deadline = deadline;
@@ -97,7 +99,8 @@ public final class ShardRoute {
         this.transactions =
                 runner == null
                         ? null
-                        : new KeyTransactions(runner, cluster.scheduler(), deadline, scripts);
+                        : new KeyTransactions(
+                                runner, cluster.scheduler(), deadline, scripts, receivers);
     }
 
     /// Whether the keys of a request may be in several slots.

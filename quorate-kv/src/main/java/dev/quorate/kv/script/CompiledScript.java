@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A script with its code, or with the reason why it has none. Immutable.
@@ -27,6 +28,15 @@ public final class CompiledScript {
     private static final List<String> FLAGS =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
+    private static final Pattern PUBLISH = Pattern.compile("(?i)\\(\\s{0,40}+['\"]s?publish['\"]");
+
+    /// The end of a text whose last name is a function within an expression, not a statement.
+    private static final Pattern IN_EXPRESSION =
+            Pattern.compile(
+                    "(?:[=(,{+*<>\\[]|\\.\\.|\\b(?:return|if|elseif|while|until|and|or|not)\\s)\\s*+[\\w.]++\\s*+$");
+
+    private static final int LOOK_BACK = 120;
+
     /// By SHA-256: two texts with one SHA-1 can be constructed, and replicas that had cached
     /// different ones would diverge.
     private static final Map<Bytes, CompiledScript> CACHE = new ConcurrentHashMap<>();
@@ -36,6 +46,7 @@ public final class CompiledScript {
     private final Bytes text;
     private final Bytes digest;
     private final boolean hasHeader;
+    private final boolean usesReceivers;
     private boolean isReadOnly;
     private @Nullable LuaCode code;
     private @Nullable LuaSyntaxError syntaxError;
@@ -46,6 +57,14 @@ public final class CompiledScript {
         this.digest = digest;
         String source = ScriptValues.string(text);
         hasHeader = source.startsWith("#!");
+        usesReceivers =
+                PUBLISH.matcher(source)
+                        .results()
+                        .anyMatch(call ->
+                                IN_EXPRESSION
+                                        .matcher(source)
+                                        .region(Math.max(0, call.start() - LOOK_BACK), call.start())
+                                        .find());
         int start = hasHeader ? source.indexOf('\n') : 0;
         if (text.length() > TEXT_BYTES_MAX) {
             error = NOT_COMPILED + LuaError.NO_MEMORY;
@@ -134,6 +153,12 @@ public final class CompiledScript {
     /// Whether it has the flag `no-writes`.
     public boolean isReadOnly() {
         return isReadOnly;
+    }
+
+    /// Whether its text uses the result of a call of `PUBLISH` or `SPUBLISH`. Such a script must
+    /// run as a transaction; the many that ignore the result keep their single log entry.
+    public boolean usesReceivers() {
+        return usesReceivers;
     }
 
     /// The reply if the script cannot be compiled, otherwise null.

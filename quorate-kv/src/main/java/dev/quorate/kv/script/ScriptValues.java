@@ -78,6 +78,7 @@ final class ScriptValues {
             case Reply.Nil _, Reply.NoSequence _ -> hasResp3 ? NIL : false;
             case Reply.Int(long number) -> (double) number;
             case Reply.Bulk(Bytes value) -> counted(value);
+            case Reply.Verbatim(String text) -> counted(Bytes.utf8(text));
             case Reply.Simple(String text) -> field("ok", counted(Bytes.utf8(text)));
             case Reply.AnyError error -> field("err", counted(Bytes.utf8(error.text())));
             case Reply.Real real ->

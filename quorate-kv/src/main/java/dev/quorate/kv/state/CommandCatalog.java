@@ -42,6 +42,7 @@ final class CommandCatalog {
                     .called(StringParts.COMMANDS, StringParts::new)
                     .called(HyperLogLogs.COMMANDS, HyperLogLogs::new)
                     .called(KeyCommands.COMMANDS, KeyCommands::new)
+                    .called(KeyDump.COMMANDS, KeyDump::new)
                     .called(HashCalls.COMMANDS, HashCalls::new)
                     .called(Lists.COMMANDS, Lists::new)
                     .called(Sets.COMMANDS, Sets::new)

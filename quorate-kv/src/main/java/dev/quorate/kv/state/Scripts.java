@@ -11,6 +11,7 @@ import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.RefusedException;
@@ -21,10 +22,14 @@ import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Bytes;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs scripts: checks the commands that they call, and executes them.
 final class Scripts implements ScriptCommands {
+    private static final Set<String> ON_ALL_KEYS =
+            Set.of("keys", "scan", "dbsize", "randomkey", "flushdb", "flushall");
+
     private final Semantics semantics;
     private final @Nullable HeldKeys held;
     private final ScriptCall call;
@@ -40,6 +45,8 @@ final class Scripts implements ScriptCommands {
 
     /// Steps that the script had at least with the Lua engine of cluster versions up to 3.
     private final long formerSteps;
+
+    private boolean usesReceivers;
 
     private Scripts(
             Keyspace keys,
@@ -107,6 +114,7 @@ final class Scripts implements ScriptCommands {
     }
 
     private Reply run(CompiledScript script, Work work) {
+        usesReceivers = script.usesReceivers();
         long most = work.left();
         Reply answer =
                 interpreter.run(
@@ -171,6 +179,14 @@ final class Scripts implements ScriptCommands {
     private Reply stateless(List<Bytes> words) throws RefusedException {
         StatelessCommands.Handler handler =
                 StatelessCommands.find(words.getFirst(), semantics.version());
+        String name = CommandSpec.lower(words.getFirst());
+        if (semantics.namesScripts() && ON_ALL_KEYS.contains(name)) {
+            throw RefusedException.because(
+                    "ERR a script cannot call '"
+                            + name
+                            + "', which would lock all groups: send it from the client, and pass"
+                            + " the keys to the script");
+        }
         if (handler == null) {
             throw RefusedException.because(
                     "ERR Unknown Redis command called from script, or one that is not allowed"
@@ -207,7 +223,14 @@ final class Scripts implements ScriptCommands {
         if (!semantics.namesScripts() && step instanceof KvWrite.Step.Change) {
             ScriptReplay.beforeWrite(interpreter.meter(), formerSteps);
         }
-        return DatabaseNames.unqualify(database, spec, steps.execute(step));
+        Reply reply = steps.execute(step);
+        if (usesReceivers
+                && held != null
+                && spec.group() == CommandGroup.PUBSUB
+                && reply instanceof Reply.Int) {
+            return new Reply.Int(held.receivers(words.get(1), spec.hasKeys()));
+        }
+        return DatabaseNames.unqualify(database, spec, reply);
     }
 
     private void use(CommandSpec spec, List<Bytes> words) throws RefusedException {

@@ -4,7 +4,9 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
@@ -106,6 +108,17 @@ public final class StepKeys {
         for (Step command : commandsOf(step)) {
             DataCall call = callOf(command);
             if (call != null && DataRequests.specOf(call).patternOption(call.words()) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether a step has a script that [needs][CompiledScript#usesReceivers] a transaction.
+    public static boolean countsReceivers(Step step) {
+        for (Step command : commandsOf(step)) {
+            if (command instanceof Step.Change(KvWrite.RunScript(ScriptCall call))
+                    && CompiledScript.named(call.digest(), call::script).usesReceivers()) {
                 return true;
             }
         }

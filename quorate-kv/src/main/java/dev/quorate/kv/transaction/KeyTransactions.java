@@ -2,6 +2,7 @@ package dev.quorate.kv.transaction;
 
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
@@ -40,9 +41,15 @@ public final class KeyTransactions {
     private final ScriptReach scripts;
     private final PipelineMerger reads;
     private final PipelineMerger writes;
+    private final Receivers receivers;
 
     public KeyTransactions(
-            TransactionRunner runner, Scheduler scheduler, Duration deadline, ScriptReach scripts) {
+            TransactionRunner runner,
+            Scheduler scheduler,
+            Duration deadline,
+            ScriptReach scripts,
+            Receivers receivers) {
+        this.receivers = receivers;
         this.runner = runner;
         this.scheduler = scheduler;
         this.deadline = deadline;
@@ -167,6 +174,7 @@ public final class KeyTransactions {
                     if (mode == Mode.ALONE) {
                         workspace.allowStaging(stagedStamps);
                     }
+                    workspace.countWith(receivers);
                     workspace.fetch(reads);
                     return execute(requests, mode, isLarge, workspace);
                 };

@@ -8,6 +8,7 @@ import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.state.StepExecutor;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -49,6 +51,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     private final KeyChanges changes = new KeyChanges();
     private final Keyspace keys;
     private final List<Report> reports = new ArrayList<>();
+    private @Nullable Receivers receivers;
     private int savedReports;
     private boolean hasUnsaved;
     private long stampMicros;
@@ -74,6 +77,11 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Fetches the keys that the next requests name.
     void fetch(List<KeyRead> reads) {
         stored.fetch(reads);
+    }
+
+    /// Lets scripts count the receivers of their messages.
+    void countWith(Receivers counter) {
+        receivers = counter;
     }
 
     /// Lets requests write ahead of the commit; only for a job that runs alone.
@@ -182,6 +190,11 @@ final class StoreWorkspace implements Workspace, HeldKeys {
                         .distinct()
                         .map(key -> KeyRead.of(key, KeyRead.share(used.size()), List.of()))
                         .toList());
+    }
+
+    @Override
+    public long receivers(Bytes channel, boolean isSharded) {
+        return Objects.requireNonNull(receivers).count(channel, isSharded);
     }
 
     /// The highest bit separates these stamps from those of log entries. The time lies between the

@@ -34,7 +34,7 @@ public final class Publications {
                                     "Sends a message to the subscribers of a channel.")
                             .differs(
                                     "Counts the receivers of all nodes on the plain port, otherwise"
-                                            + " those of this node. In scripts it returns 0.")
+                                            + " those of this node. See also [scripts](#scripts).")
                             .runs(on -> on.publish(/* isSharded= */ false)),
                     PUBSUB.command("spublish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
                             .key(1)
@@ -46,7 +46,7 @@ public final class Publications {
                                     "Sends a message to the subscribers of a shard channel.")
                             .differs(
                                     "Counts the receivers of all nodes on the plain port, otherwise"
-                                            + " those of this node. In scripts it returns 0.")
+                                            + " those of this node. See also [scripts](#scripts).")
                             .runs(on -> on.publish(/* isSharded= */ true)));
 
     private final Invocation call;

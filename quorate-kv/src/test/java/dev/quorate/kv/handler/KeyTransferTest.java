@@ -1,5 +1,7 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.state.DumpedValue;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;

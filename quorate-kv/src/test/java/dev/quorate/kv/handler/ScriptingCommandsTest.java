@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
+import dev.quorate.types.Bytes;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Scripts have the replies of Redis. All run with the key `{t}a` and the argument `5`.
 class ScriptingCommandsTest {
@@ -86,6 +91,12 @@ class ScriptingCommandsTest {
                     + " the slot of its KEYS; put the common part of their names in braces"
         },
         {"return redis.call('GET', '{t}b')", "(nil)"},
+        {
+            "return redis.call('KEYS', '*')",
+            "-ERR a script cannot call 'keys', which would lock all groups: send it from the"
+                    + " client, and pass the keys to the script"
+                    + AT
+        },
         {
             "return redis.call()",
             "-ERR Please specify at least one argument for this redis.call()" + " call" + AT
@@ -204,6 +215,18 @@ class ScriptingCommandsTest {
             assertThat(caller.callWith("EVALSHA", other, "1", "b", "a")).isEqualTo(":2");
             assertThat(caller.callWith("SCRIPT", "EXISTS", third, "x")).isEqualTo("[:1, :0]");
 
+            String fourth = loader.callWith("SCRIPT", "LOAD", "return redis.call('INCR', 'a')");
+            caller.raw(
+                    Client.encode("MULTI")
+                            + Client.encode("EVALSHA", fourth, "0")
+                            + Client.encode("EVALSHA", "x", "0")
+                            + Client.encode("GET", "a")
+                            + Client.encode("EXEC"));
+            assertThat(List.of(caller.read(), caller.read(), caller.read(), caller.read()))
+                    .containsExactly("+OK", "+QUEUED", "+QUEUED", "+QUEUED");
+            assertThat(caller.read())
+                    .isEqualTo("[:3, -NOSCRIPT No matching script. Please use EVAL., 3]");
+
             assertThat(loader.call("SCRIPT FLUSH")).isEqualTo("+OK");
 
             assertThat(caller.callWith("SCRIPT", "EXISTS", name)).isEqualTo("[:0]");
@@ -237,6 +260,22 @@ class ScriptingCommandsTest {
             assertThat(client.callWith("EVAL", "return math.random(1e9)", "1", "a"))
                     .isNotEqualTo(client.callWith("EVAL", "return math.random(1e9)", "1", "a"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "return redis.call('publish', 'c', 'm')|true",
+                "local n = rcall ( \"SPUBLISH\", KEYS[1], 1)|true",
+                "if redis.call('publish', 'c', 'm') > 0 then return 1 end|true",
+                "redis.call('publish', 'c', 'm') return 1|false",
+                "if x then redis.call('publish', 'c', 'm') end|false",
+                "local n = error redis.call('publish', 'c', 'm')|false"
+            })
+    void onlyAScriptThatUsesTheResultOfPublishNeedsATransaction(String script, boolean isNeeded) {
+        assertThat(CompiledScript.of(Bytes.utf8(script)).usesReceivers()).isEqualTo(isNeeded);
     }
 
     private static KvServerOptions plain() {

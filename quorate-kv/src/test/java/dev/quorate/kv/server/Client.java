@@ -75,6 +75,8 @@ public final class Client implements AutoCloseable {
         return switch (line.charAt(0)) {
             case '$' -> rest.equals("-1") ? "(nil)" : bulk(Integer.parseInt(rest));
             case '*' -> rest.equals("-1") ? "(none)" : items(Integer.parseInt(rest)).toString();
+            case '~' -> "~" + items(Integer.parseInt(rest));
+            case '=' -> "=" + bulk(Integer.parseInt(rest));
             case '>' -> ">" + items(Integer.parseInt(rest));
             case '%' -> "%" + items(2 * Integer.parseInt(rest));
             case '_' -> "(null)";

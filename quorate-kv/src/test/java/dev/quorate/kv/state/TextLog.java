@@ -3,9 +3,12 @@ package dev.quorate.kv.state;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.script.CompiledScript;
+import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -13,6 +16,7 @@ import dev.quorate.types.Limits;
 import dev.quorate.types.VShardSet;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -24,6 +28,9 @@ import java.util.stream.Stream;
 /// batch incr @a ; incr @b    pipelined writes, always of cluster version 4 or later
 /// lua return 1               a script
 /// as +get ~* lua return 1    a script of a user with these rules
+/// keep return 1              a script that its vShard keeps
+/// named return 1             the same script by its digest
+/// load return 1              SCRIPT LOAD; `find` looks for that script, `flush` is SCRIPT FLUSH
 /// clear                      a step of FLUSHALL
 /// tick 10                    an empty entry, 10 ms later
 /// ```
@@ -65,6 +72,11 @@ final class TextLog {
     }
 
     static Step step(String line) {
+        String first = line.split(" ", 2)[0];
+        if (first.matches("keep|named|load|find|flush")) {
+            return new Step.Change(
+                    storedScript(first, tagged(line.substring(first.length()).strip())));
+        }
         int lua = line.indexOf("lua ");
         if (lua >= 0) {
             Bytes rules = Bytes.utf8(lua == 0 ? "" : line.substring(3, lua));
@@ -86,6 +98,31 @@ final class TextLog {
         } catch (RefusedException e) {
             throw new IllegalArgumentException(line, e);
         }
+    }
+
+    private static KvWrite storedScript(String action, Bytes text) {
+        if (action.matches("keep|named")) {
+            KvWrite kept =
+                    new KvWrite.RunScript(
+                            new ScriptCall(
+                                    SLOT,
+                                    text,
+                                    List.of(),
+                                    List.of(),
+                                    Limits.VALUE_BYTES_MAX,
+                                    Bytes.EMPTY,
+                                    0,
+                                    ScriptCall.ScriptMode.KEEP,
+                                    CompiledScript.of(text).digest()));
+            return action.equals("keep") ? kept : NamedScripts.withoutTexts(kept);
+        }
+        return new KvWrite.RunScript(
+                ScriptCall.ofList(
+                        ScriptCall.ScriptMode.valueOf(action.toUpperCase(Locale.ROOT)),
+                        action.equals("load") ? text : Bytes.EMPTY,
+                        action.equals("find")
+                                ? List.of(Bytes.utf8(LuaInterpreter.sha1(text)))
+                                : List.of()));
     }
 
     /// A command as a statement of a script.

@@ -1,4 +1,4 @@
-package dev.quorate.kv.handler;
+package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbException;
@@ -23,17 +23,21 @@ import java.util.zip.CRC32C;
 /// ```
 ///
 /// @param arguments of [Type#creator], after the key; the commands of a stream ([DumpedStream])
-record DumpedValue(Type type, List<Bytes> arguments) {
+public record DumpedValue(Type type, List<Bytes> arguments) {
     private static final int VERSION = 1;
     private static final int CHECKSUM_BYTES = 4;
     private static final List<Type> TYPES = List.of(Type.values());
+
+    /// A dump and its key are arguments of one request.
+    private static final int DUMP_BYTES_MAX =
+            Limits.REQUEST_BYTES_MAX - Limits.KEY_BYTES_MAX - 1_024;
 
     /// Redis compresses its payloads. Packed elements count twice, see [RdbPayload#decode].
     private static final long EXPANDED_BYTES_MAX = Limits.REQUEST_BYTES_MAX;
 
     /// Types with the commands that read and create their values. Their order is part of the
     /// format: append only.
-    enum Type {
+    public enum Type {
         STRING("string", "get KEY", "set"),
         HASH("hash", "hgetall KEY", "hset"),
         LIST("list", "lrange KEY 0 -1", "rpush"),
@@ -52,7 +56,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
         }
 
         /// The type with this name in the answer of `TYPE`.
-        static Type of(String name) throws RefusedException {
+        public static Type of(String name) throws RefusedException {
             for (Type type : values()) {
                 if (type.text.equals(name)) {
                     return type;
@@ -62,7 +66,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
         }
 
         /// The command that reads a value.
-        List<Bytes> reading(Bytes key) {
+        public List<Bytes> reading(Bytes key) {
             List<Bytes> words = new ArrayList<>();
             for (String word : reader.split(" ", -1)) {
                 words.add(word.equals("KEY") ? key : Bytes.utf8(word));
@@ -71,12 +75,12 @@ record DumpedValue(Type type, List<Bytes> arguments) {
         }
     }
 
-    DumpedValue {
+    public DumpedValue {
         arguments = List.copyOf(arguments);
     }
 
     /// The value in the answer to [Type#reading]; it has no arguments if the key does not exist.
-    static DumpedValue of(Type type, Reply content) {
+    public static DumpedValue of(Type type, Reply content) {
         if (type == Type.STREAM) {
             return new DumpedValue(type, DumpedStream.commands(content));
         }
@@ -100,7 +104,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
             case Reply.Scored(List<Reply> items) -> items.forEach(one -> collect(one, parts));
             case Reply.Keyed(List<Reply> items) -> items.forEach(one -> collect(one, parts));
             case Reply.Nil _, Reply.NoSequence _ -> {}
-            case Reply.Int _, Reply.Simple _, Reply.AnyError _ ->
+            case Reply.Int _, Reply.Simple _, Reply.Verbatim _, Reply.AnyError _ ->
                     throw new IllegalStateException("not a part of a value: " + reply);
         }
     }
@@ -108,7 +112,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
     /// The commands that create the value.
     ///
     /// @throws RefusedException if they come from a client and are none
-    List<List<Bytes>> creating(Bytes key) throws RefusedException {
+    public List<List<Bytes>> creating(Bytes key) throws RefusedException {
         if (type == Type.STREAM) {
             return DumpedStream.creating(key, arguments);
         }
@@ -118,11 +122,19 @@ record DumpedValue(Type type, List<Bytes> arguments) {
     }
 
     /// A dump with a valid checksum whose content is no value.
-    static RefusedException badFormat() {
+    public static RefusedException badFormat() {
         return RefusedException.because("ERR Bad data format");
     }
 
-    Bytes encode() {
+    /// The reply to `DUMP`.
+    public Reply reply() {
+        Bytes dump = encode();
+        return dump.length() <= DUMP_BYTES_MAX
+                ? new Reply.Bulk(dump)
+                : new Reply.Failure("ERR the value exceeds " + DUMP_BYTES_MAX + " bytes");
+    }
+
+    public Bytes encode() {
         Bytes content = new BytesWriter().u8(VERSION).choice(TYPES, type).list(arguments).finish();
         byte[] bytes = content.toByteArray();
         return new BytesWriter().raw(bytes, bytes.length).i32(checksum(content)).finish();
@@ -135,7 +147,7 @@ record DumpedValue(Type type, List<Bytes> arguments) {
     }
 
     /// @throws RefusedException if the bytes are no answer to `DUMP`, of this store or of Redis
-    static DumpedValue decode(Bytes dump) throws RefusedException {
+    public static DumpedValue decode(Bytes dump) throws RefusedException {
         int length = dump.length() - CHECKSUM_BYTES;
         try {
             Bytes content = Bytes.read(dump.asBuffer(), Math.max(0, length));

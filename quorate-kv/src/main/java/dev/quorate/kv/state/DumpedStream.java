@@ -1,11 +1,10 @@
-package dev.quorate.kv.handler;
+package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

@@ -1,5 +1,9 @@
 package dev.quorate.bench;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
@@ -14,8 +18,26 @@ enum PlainLoad {
     HOT,
     MGET,
     LMOVE_10,
-    LMOVE_1M;
+    LMOVE_1M,
+    INCR,
+    EVALSHA,
+    EVALSHA_40K;
 
+    /// A rate limiter.
+    static final String SHORT_SCRIPT =
+            "local n = redis.call('incr', KEYS[1]) if n == 1 then redis.call('pexpire', KEYS[1],"
+                    + " ARGV[1]) end return n";
+
+    /// The same after 40 kB of functions that it does not call.
+    static final String LONG_SCRIPT =
+            ("local function unused(n) "
+                                    + "n = n + redis.call('incr', KEYS[1]) ".repeat(28)
+                                    + "end ")
+                            .repeat(39)
+                    + SHORT_SCRIPT;
+
+    private static final String SHORT_NAME = sha1(SHORT_SCRIPT);
+    private static final String LONG_NAME = sha1(LONG_SCRIPT);
     private static final int KEYS = 100_000;
 
     String label() {
@@ -26,6 +48,14 @@ enum PlainLoad {
         return switch (this) {
             case SET -> List.of("SET account:" + random.nextInt(KEYS) + " 1000");
             case GET -> List.of("GET account:" + random.nextInt(KEYS));
+            case INCR -> List.of("INCR account:" + random.nextInt(KEYS));
+            case EVALSHA, EVALSHA_40K ->
+                    List.of(
+                            "EVALSHA "
+                                    + (this == EVALSHA ? SHORT_NAME : LONG_NAME)
+                                    + " 1 account:"
+                                    + random.nextInt(KEYS)
+                                    + " 60000");
             case UNIFORM -> transfer(random, KEYS);
             case OF_100 -> transfer(random, 100);
             case HOT -> transfer(random, 2);
@@ -49,5 +79,16 @@ enum PlainLoad {
         int from = random.nextInt(accounts);
         int to = (from + random.nextInt(1, accounts)) % accounts;
         return List.of("MULTI", "DECR account:" + from, "INCR account:" + to, "EXEC");
+    }
+
+    private static String sha1(String script) {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-1")
+                                    .digest(script.getBytes(StandardCharsets.US_ASCII)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-1", e);
+        }
     }
 }

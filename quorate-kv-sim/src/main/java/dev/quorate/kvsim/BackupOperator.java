@@ -29,6 +29,7 @@ final class BackupOperator {
     private final SimStore store;
     private final List<Backup> backups = new ArrayList<>();
     private int running;
+    private int restoring;
 
     BackupOperator(SimStore store) {
         this.store = store;
@@ -86,6 +87,24 @@ final class BackupOperator {
         return running > 0 || unfinished() != null ? "a backup or restore" : "";
     }
 
+    /// Whether a restore runs, or was interrupted.
+    boolean isRestoring() {
+        return restoring > 0 || unfinished() != null;
+    }
+
+    /// Runs a restore or its cancellation.
+    private void restoring(Runnable operation) {
+        restoring++;
+        if (store.scripts != null) {
+            store.scripts.restored();
+        }
+        try {
+            operation.run();
+        } finally {
+            restoring--;
+        }
+    }
+
     private @Nullable Backup unfinished() {
         MetadataView view = store.cluster.view();
         RestoreState restore = view == null ? null : RestoreState.in(view.settings());
@@ -101,9 +120,11 @@ final class BackupOperator {
     }
 
     private void cancel(StoreProcess process) {
-        if (process.node.restore().cancel()) {
-            store.count("cancelled restores");
-        }
+        restoring(() -> {
+            if (process.node.restore().cancel()) {
+                store.count("cancelled restores");
+            }
+        });
     }
 
     private void run(Consumer<StoreProcess> operation) {
@@ -179,6 +200,10 @@ final class BackupOperator {
     }
 
     private void restore(StoreProcess process, Backup backup) {
+        restoring(() -> load(process, backup));
+    }
+
+    private void load(StoreProcess process, Backup backup) {
         ClusterImport restore =
                 ClusterImport.begin(
                         process.node.restore(), export(process), backup.name(), backup.manifest());

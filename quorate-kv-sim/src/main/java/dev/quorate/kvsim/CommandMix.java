@@ -29,8 +29,8 @@ final class CommandMix {
                             "get @s;get @n"),
                     new Family(
                             "rpush @l V;rpush @l V V V;lpush @l V;lset @l I V;lset @l I V;lpop"
-                                + " @l;ltrim @l I -1;rpoplpush @l @m;rpop @m;rename @l @m;pexpire"
-                                + " @m T",
+                                    + " @l;ltrim @l I -1;rpoplpush @l @m;rpop @m;rename @l @m;pexpire"
+                                    + " @m T",
                             "lindex @l I;lindex @l I;lindex @m I;lrange @l 0 -1;llen @l"),
                     new Family("lset @l I V;lset @l I V;lset @l I V;rpush @l V", "lindex @l I"),
                     new Family(
@@ -46,6 +46,9 @@ final class CommandMix {
                             "zadd @z N I;zadd @z I N;zrem @z I;zpopmin @z;pexpire @z T",
                             "zscore @z I;zrange @z 0 -1 withscores;zcard @z"),
                     new Family(
+                            "pfadd @p I;pfadd @p I I;pfmerge @q @p;pexpire @p T;del @q",
+                            "pfcount @p;pfcount @p @q"),
+                    new Family(
                             "xadd @x maxlen 4 N f V;xadd @x maxlen 9 N f V;del @x",
                             "xrange @x - +;xlen @x"));
 
@@ -58,6 +61,8 @@ final class CommandMix {
                     "hgetall @h",
                     "smembers @e",
                     "scard @e",
+                    "pfcount @p",
+                    "pfcount @q",
                     "zrange @z 0 -1 withscores",
                     "xrange @x - +");
 

@@ -45,13 +45,18 @@ final class CrossSlotMix {
                     "eval MOVE 3 @l @l @n",
                     "eval UNDECLARED 1 @l @l @n",
                     "zadd @z N N;zpopmin @z",
-                    "rename @z @z");
+                    "rename @z @z",
+                    "pfadd @p I I",
+                    "pfmerge @p @p @p",
+                    "restore @l 0 PAYLOAD",
+                    "restore @l T PAYLOAD replace");
 
     private static final List<String> READS =
             List.of(
                     "get @n",
                     "lrange @l 0 -1",
                     "mget @n @n @n",
+                    "pfcount @p @p",
                     "lrange @l 0 -1;lrange @l 0 -1",
                     "zrange @z 0 -1 withscores;get @n");
 
@@ -90,7 +95,8 @@ final class CrossSlotMix {
 
     /// Reads all keys and deletes them.
     RedisCall takeAll() {
-        String one = "get @n;lrange @l 0 -1;zrange @z 0 -1 withscores;unlink @n @l @z";
+        String one =
+                "get @n;lrange @l 0 -1;zrange @z 0 -1 withscores;pfcount @p;unlink @n @l @z @p";
         return call(
                 RedisCall.Kind.WRITE,
                 tags.stream().map(tag -> one.replace("@", tag)).collect(Collectors.joining(";")));
@@ -122,6 +128,8 @@ final class CrossSlotMix {
         return switch (word) {
             case "N" -> Long.toString(++lastNumber);
             case "T" -> Integer.toString(random.chance(0.8) ? 1 + random.nextInt(60) : 86_400_000);
+            case "I" -> Integer.toString(random.nextInt(8));
+            case "PAYLOAD" -> RedisModel.LIST_PAYLOAD;
             case "MOVE" -> RedisModel.MOVE_SCRIPT;
             case "UNDECLARED" -> RedisModel.UNDECLARED_SCRIPT;
             default -> word.startsWith("@") ? random.pick(tags) + word.substring(1) : word;

@@ -38,6 +38,7 @@ final class CrossSlotStore extends SimProgram {
     private final MessageClients messages;
     private final BurstClients bursts;
     private final PlainPipelines pipelines;
+    private final ScriptClients scripts;
     private final StoreMachine.Sizes sizes;
     private final CommandOrder order;
     private final int pipelineMax;
@@ -60,6 +61,7 @@ final class CrossSlotStore extends SimProgram {
         bursts = new BurstClients(this, this::connect);
         pipelines = new PlainPipelines(this, this::connect);
         mix = new CrossSlotMix(random, large == null ? _ -> true : large::allows);
+        scripts = new ScriptClients(this, this::connect, isCalm);
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(3_000, 200_000)),
@@ -75,6 +77,9 @@ final class CrossSlotStore extends SimProgram {
             repeat(Duration.ofMillis(70), bursts::act);
         } else if (isCalm && order == CommandOrder.CONNECTION) {
             repeat(Duration.ofMillis(200), pipelines::act);
+        }
+        if (random.nextBoolean()) {
+            repeat(Duration.ofMillis(40), scripts::act);
         }
         for (int left = 2 + random.nextInt(3); left > 0; left--) {
             callers.add(new Caller());
@@ -96,9 +101,11 @@ final class CrossSlotStore extends SimProgram {
                 process,
                 RespChannel.listener(
                         process.node,
-                        ListenerRole.PLAIN,
-                        large == null ? VALUE_BYTES : Limits.VALUE_BYTES_MAX,
-                        order));
+                        RespChannel.options(ListenerRole.PLAIN)
+                                .withBytesMax(
+                                        Limits.REQUEST_BYTES_MAX,
+                                        large == null ? VALUE_BYTES : Limits.VALUE_BYTES_MAX)
+                                .withOrder(order)));
     }
 
     /// Reads and deletes all keys.
@@ -198,7 +205,8 @@ final class CrossSlotStore extends SimProgram {
         return callers.stream().mapToInt(caller -> caller.pending.size()).sum()
                 + messages.inFlight()
                 + bursts.inFlight()
-                + pipelines.inFlight();
+                + pipelines.inFlight()
+                + scripts.inFlight();
     }
 
     @Override
@@ -207,6 +215,7 @@ final class CrossSlotStore extends SimProgram {
         messages.receive();
         bursts.receive();
         pipelines.receive();
+        scripts.receive();
     }
 
     @Override

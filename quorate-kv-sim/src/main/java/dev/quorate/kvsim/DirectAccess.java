@@ -39,7 +39,7 @@ final class DirectAccess implements Cluster, Shards {
                     Collections.nCopies(VShardId.COUNT, GROUP));
 
     private final RespChannel channel =
-            new RespChannel(RespChannel.listener(this, ListenerRole.PLAIN));
+            new RespChannel(RespChannel.listener(this, RespChannel.options(ListenerRole.PLAIN)));
     private UnaryOperator<Bytes> queries = UnaryOperator.identity();
 
     private Bytes written = Bytes.EMPTY;

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// A client that publishes numbers through all groups, and a subscriber on any node. No number may
 /// arrive twice. Without faults each arrives, in order, and before its reply.
 final class MessageClients {
-    private static final String SCRIPT = "return redis.call('publish','m',ARGV[1])";
+    /// The first is a log entry; the second uses the number of receivers, and is a transaction.
+    private static final List<String> SCRIPTS =
+            List.of(
+                    "redis.call('publish','m',ARGV[1]) return 1",
+                    "return redis.call('publish','m',ARGV[1])");
 
     private final SimProgram program;
     private final Function<StoreProcess, RespChannel> connect;
@@ -64,7 +68,7 @@ final class MessageClients {
                 calls.add(
                         program.random.nextBoolean()
                                 ? call("publish", name, number)
-                                : call("eval", SCRIPT, "1", name, number));
+                                : call("eval", program.random.pick(SCRIPTS), "1", name, number));
             }
             publisher.channel().send(calls);
         }
@@ -111,6 +115,9 @@ final class MessageClients {
 
     private void replied(String reply) {
         long number = unanswered.remove();
+        if (isCalm && isSubscribed && reply.equals(":0")) {
+            throw program.cluster.unsafe("message " + number + " has no receiver");
+        }
         if (isCalm && isSubscribed && !reply.startsWith("-") && !received.contains(number)) {
             throw program.cluster.unsafe(
                     "message " + number + " is acknowledged before its delivery");

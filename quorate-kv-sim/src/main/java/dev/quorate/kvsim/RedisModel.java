@@ -1,10 +1,13 @@
 package dev.quorate.kvsim;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What Redis would store and reply, for the commands of [CommandMix]. Shares no code with the
@@ -25,6 +28,15 @@ final class RedisModel {
     /// Writes, and then replies like a node that has refused the command.
     static final String REFUSING_SCRIPT =
             "redis.call('incr', KEYS[1]) return redis.error_reply('TRYAGAIN by script')";
+
+    /// The reply of Redis 7.0 to `DUMP` of the list `a`, `-5000`, `a`, with a character for each
+    /// byte.
+    static final String LIST_PAYLOAD =
+            new String(
+                    HexFormat.of()
+                            .parseHex(
+                                    "12010211110000000300816102f178ec03816102ff0a00daa0130c601b3a30"),
+                    StandardCharsets.ISO_8859_1);
 
     /// The content of a key. Items of hashes, sorted sets and streams are `name,value`.
     record Value(List<String> items, long expiryMicros) {}
@@ -67,6 +79,7 @@ final class RedisModel {
                 keys.put(key, new Value(List.of(arguments.getFirst()), expiry));
                 yield OK;
             }
+            case "del" -> count(old != null && keys.remove(key) != null);
             case "pexpire" -> {
                 if (old != null) {
                     keys.put(key, new Value(old.items(), after(arguments.getFirst())));
@@ -92,7 +105,8 @@ final class RedisModel {
                 }
                 yield moved;
             }
-            case "blpop", "mget", "mset", "msetnx", "unlink", "copy" ->
+            case "restore" -> restore(key, arguments);
+            case "blpop", "mget", "mset", "msetnx", "unlink", "copy", "pfcount", "pfmerge" ->
                     onKeys(name, words.subList(1, words.size()));
             default -> {
                 List<String> before = old == null ? List.of() : old.items();
@@ -110,6 +124,30 @@ final class RedisModel {
         };
     }
 
+    private String restore(String key, List<String> arguments) {
+        if (live(key) != null && !arguments.contains("replace")) {
+            return "-BUSYKEY Target key name already exists.";
+        }
+        String millis = arguments.getFirst();
+        keys.put(
+                key,
+                new Value(
+                        List.of("a", "-5000", "a"),
+                        millis.equals("0") ? Long.MAX_VALUE : after(millis)));
+        return OK;
+    }
+
+    /// The elements of HyperLogLogs. They are so few that their count is exact.
+    private List<String> union(List<String> names) {
+        return names.stream()
+                .map(this::live)
+                .filter(Objects::nonNull)
+                .flatMap(value -> value.items().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private String onKeys(String name, List<String> words) {
         String first = words.getFirst();
         return switch (name) {
@@ -120,6 +158,14 @@ final class RedisModel {
                             .map(key -> array(List.of(key, reply(List.of("lpop", key)))))
                             .orElse(NIL);
             case "mget" -> array(words.stream().map(key -> reply(List.of("get", key))).toList());
+            case "pfcount" -> ":" + union(words).size();
+            case "pfmerge" -> {
+                Value old = live(first);
+                keys.put(
+                        first,
+                        new Value(union(words), old == null ? Long.MAX_VALUE : old.expiryMicros()));
+                yield OK;
+            }
             case "unlink" ->
                     ":"
                             + words.stream()
@@ -166,7 +212,13 @@ final class RedisModel {
         int size = items.size();
         return switch (name) {
             case "get" -> size == 0 ? NIL : items.getFirst();
-            case "del" -> count(items.removeIf(_ -> true));
+
+            case "pfadd" -> {
+                items.addAll(
+                        arguments.stream().filter(one -> !items.contains(one)).distinct().toList());
+                Collections.sort(items);
+                yield count(items.size() > size);
+            }
             case "append" -> {
                 items.add((size == 0 ? "" : items.removeFirst()) + first);
                 yield ":" + items.getFirst().length();

@@ -7,7 +7,6 @@ import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.Cluster;
-import dev.quorate.types.Limits;
 import dev.quorate.types.VShardId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -41,22 +40,27 @@ final class RespChannel {
         listener.serve(channel, ADDRESS, ADDRESS);
     }
 
-    /// A listener of a node, which sends each write of one slot as a log entry.
-    static ClientInitializer listener(Cluster node, ListenerRole role) {
-        return listener(node, role, Limits.VALUE_BYTES_MAX, CommandOrder.VSHARD);
+    /// Options with which each write of one slot is a log entry.
+    static KvServerOptions options(ListenerRole role) {
+        return KvServerOptions.of(new KvServerOptions.Listener(role, "node", 1))
+                .withOrder(CommandOrder.VSHARD)
+                .withClientBytesMax(1L << 40);
     }
 
-    /// The same with smaller values, and any order.
-    static ClientInitializer listener(
-            Cluster node, ListenerRole role, int valueBytesMax, CommandOrder order) {
-        KvServerOptions.Listener port = new KvServerOptions.Listener(role, "node", 1);
-        KvServerOptions options =
-                KvServerOptions.of(port)
-                        .withBytesMax(Limits.REQUEST_BYTES_MAX, valueBytesMax)
-                        .withOrder(order)
-                        .withClientBytesMax(1L << 40);
+    /// One of several listeners of a node, with these options.
+    static ClientInitializer listener(Cluster node, ListenerRole role, ClientRegistry clients) {
+        return listener(node, options(role), clients);
+    }
+
+    /// The only listener of a node.
+    static ClientInitializer listener(Cluster node, KvServerOptions options) {
+        return listener(node, options, new ClientRegistry(node, options));
+    }
+
+    private static ClientInitializer listener(
+            Cluster node, KvServerOptions options, ClientRegistry clients) {
         CommandDispatcher dispatcher =
-                new CommandDispatcher(node, options, new ClientRegistry(node, options), port);
+                new CommandDispatcher(node, options, clients, options.listeners().getFirst());
         return new ClientInitializer(() -> dispatcher);
     }
 
@@ -94,7 +98,7 @@ final class RespChannel {
             due.add(true);
         }
         channel.writeInbound(
-                Unpooled.wrappedBuffer(out.toString().getBytes(StandardCharsets.UTF_8)));
+                Unpooled.wrappedBuffer(out.toString().getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     /// Lets the server's end work, and returns the new replies, one for each call.

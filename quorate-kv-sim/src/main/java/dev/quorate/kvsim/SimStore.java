@@ -9,8 +9,10 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The store on a simulated cluster: its processes, clients and oracle.
 final class SimStore extends SimProgram {
@@ -22,6 +24,9 @@ final class SimStore extends SimProgram {
 
     /// The client of the operator.
     final PipelineClient admin = new PipelineClient(this, ListenerRole.PLAIN);
+
+    /// Null in a run without them.
+    @Nullable ScriptClients scripts;
 
     /// Whether clients hold back new calls, as they do for a restore.
     boolean isQuiet;
@@ -58,6 +63,20 @@ final class SimStore extends SimProgram {
         }
     }
 
+    /// Adds the clients of the cluster's list of scripts.
+    void startScripts(BackupOperator backups) {
+        ScriptClients started =
+                new ScriptClients(this, process -> process.connect(ListenerRole.PLAIN), isCalm);
+        scripts = started;
+        repeat(
+                Duration.ofMillis(60),
+                () -> {
+                    if (!backups.isRestoring()) {
+                        started.act();
+                    }
+                });
+    }
+
     private void burst(PipelineClient client, ListenerRole role, VShardId favourite) {
         if (isQuiet || client.inFlight() >= PIPELINE_MAX) {
             return;
@@ -81,16 +100,21 @@ final class SimStore extends SimProgram {
                         process.node.newTransactionClient(this::create))
                 .host
                 .register(KeyCount.OPERATION);
+        process.listen(ListenerRole.PLAIN); // answers the other nodes
     }
 
     @Override
     int inFlight() {
-        return clients.stream().mapToInt(PipelineClient::inFlight).sum();
+        return clients.stream().mapToInt(PipelineClient::inFlight).sum()
+                + (scripts == null ? 0 : scripts.inFlight());
     }
 
     @Override
     void receive() {
         clients.forEach(PipelineClient::receive);
+        if (scripts != null) {
+            scripts.receive();
+        }
     }
 
     @Override

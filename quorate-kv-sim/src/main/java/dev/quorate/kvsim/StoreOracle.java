@@ -182,9 +182,15 @@ final class StoreOracle implements StoreMachine.Observer {
             ownerChanged(group, ShardRow.of(row), command);
         } else if (!command.command().isEmpty()
                 && KvStateMachine.stepOf(command.command()) == null) {
-            writesOf(WriteCodec.decode(command.command()), result)
+            writesOf(WriteCodec.decode(command.command()), result).stream()
+                    .filter(StoreOracle::usesKeys)
                     .forEach(write -> written(group, byDigest(write), command.stampMicros()));
         }
+    }
+
+    /// False for the requests of [ScriptClients], which checks them itself.
+    private static boolean usesKeys(KvWrite write) {
+        return NamedScripts.callsOf(write).stream().noneMatch(call -> call.keys().isEmpty());
     }
 
     /// The writes of clients that an entry has executed.

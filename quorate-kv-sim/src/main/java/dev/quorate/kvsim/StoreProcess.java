@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.gather.QueryLimits;
+import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.SteppedNode;
@@ -23,6 +24,8 @@ final class StoreProcess extends SimScheduler {
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
 
+    private @Nullable ClientRegistry clients;
+
     /// @param afterStep lets connections continue after a timer or a reply
     StoreProcess(SimCluster cluster, NodeId id, Runnable afterStep) {
         super(cluster, id, afterStep);
@@ -38,8 +41,20 @@ final class StoreProcess extends SimScheduler {
         return queries;
     }
 
+    /// Starts a listener, unless it runs.
+    ClientInitializer listen(ListenerRole role) {
+        return listeners.computeIfAbsent(role, _ -> RespChannel.listener(node, role, clients()));
+    }
+
+    /// All listeners share it, as in a server.
+    private ClientRegistry clients() {
+        if (clients == null) {
+            clients = new ClientRegistry(node, RespChannel.options(ListenerRole.PLAIN));
+        }
+        return clients;
+    }
+
     RespChannel connect(ListenerRole role) {
-        return new RespChannel(
-                listeners.computeIfAbsent(role, _ -> RespChannel.listener(node, role)));
+        return new RespChannel(listen(role));
     }
 }

@@ -105,6 +105,9 @@ public enum StoreScenario implements ApplicationScenario {
         if (random.nextBoolean()) {
             store.repeat(Duration.ofMillis(600), backups::act);
         }
+        if (this != STORE_RECOVER && random.nextBoolean()) {
+            store.startScripts(backups);
+        }
         if (!store.isCalm && random.nextBoolean()) {
             store.lateSteps.start();
         }

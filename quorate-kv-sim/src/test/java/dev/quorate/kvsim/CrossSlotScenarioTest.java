@@ -30,7 +30,14 @@ class CrossSlotScenarioTest {
             new Counting(scenario, counts).run(seed);
         }
         System.getLogger(scenario.label()).log(System.Logger.Level.INFO, counts.toString());
-        assertThat(counts).containsKeys("calls", "intact watches", "aborted watches", "messages");
+        assertThat(counts)
+                .containsKeys(
+                        "calls",
+                        "intact watches",
+                        "aborted watches",
+                        "messages",
+                        "present scripts",
+                        "flushed scripts");
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
         assertThat(counts.containsKey("large replies"))
                 .isEqualTo(scenario == CrossSlotScenario.STORE_LARGE);

@@ -34,6 +34,8 @@ class StoreScenarioTest {
         assertThat(counts)
                 .containsKeys(
                         "calls",
+                        "present scripts",
+                        "flushed scripts",
                         "cancellations",
                         "backups",
                         "restores",

@@ -28,7 +28,11 @@ public final class PartialAnswers {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private int missing;
     private int underWay;
+
+    /// Size of the answers that have arrived, and the most of those under way.
     private long bytes;
+
+    private long answeredBytes;
 
     private record Waiting(
             long bytesMax,
@@ -94,7 +98,9 @@ public final class PartialAnswers {
 
     /// Sets the final answer of a part.
     public void answered(int part, Reply answer) {
-        bytes += Reply.sizeBytes(answer);
+        long size = Reply.sizeBytes(answer);
+        bytes += size;
+        answeredBytes += size;
         replies.set(part, answer);
         missing--;
     }
@@ -113,7 +119,9 @@ public final class PartialAnswers {
                         .map(Reply.AnyError.class::cast)
                         .toList();
         if (failures.isEmpty()) {
-            return bytes > BYTES_MAX && isDivided() ? TOO_LARGE : plan.join().apply(replies);
+            return answeredBytes > BYTES_MAX && isDivided()
+                    ? TOO_LARGE
+                    : plan.join().apply(replies);
         }
         boolean writes = plan.parts().getFirst() instanceof Plan.Write;
         if (!writes || failures.size() == replies.size()) {

@@ -127,11 +127,15 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
     }
 
     /// The reply to `DUMP`.
-    public Reply reply() {
+    ///
+    /// @throws RefusedException at the limit, so that a transaction does not go on to delete the
+    ///   key
+    public Reply reply() throws RefusedException {
         Bytes dump = encode();
-        return dump.length() <= DUMP_BYTES_MAX
-                ? new Reply.Bulk(dump)
-                : new Reply.Failure("ERR the value exceeds " + DUMP_BYTES_MAX + " bytes");
+        if (dump.length() > DUMP_BYTES_MAX) {
+            throw RefusedException.limit("ERR the value exceeds " + DUMP_BYTES_MAX + " bytes");
+        }
+        return new Reply.Bulk(dump);
     }
 
     public Bytes encode() {

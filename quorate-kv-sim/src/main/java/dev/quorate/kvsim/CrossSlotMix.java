@@ -47,6 +47,8 @@ final class CrossSlotMix {
                     "zadd @z N N;zpopmin @z",
                     "rename @z @z",
                     "pfadd @p I I",
+                    "move @l OTHER",
+                    "select OTHER;rpop @l;select OWN;rpop @l",
                     "pfmerge @p @p @p",
                     "restore @l 0 PAYLOAD",
                     "restore @l T PAYLOAD replace");
@@ -57,17 +59,21 @@ final class CrossSlotMix {
                     "lrange @l 0 -1",
                     "mget @n @n @n",
                     "pfcount @p @p",
+                    "lrange @l 0 -1;select OTHER;lrange @l 0 -1;select OWN",
                     "lrange @l 0 -1;lrange @l 0 -1",
                     "zrange @z 0 -1 withscores;get @n");
 
     private final Prng random;
+    private final int database;
     private final List<String> tags = new ArrayList<>(TAGS);
     private final List<String> writes;
     private long lastNumber = 100;
 
+    /// @param database that clients have selected
     /// @param allowed selects among the patterns of writes
-    CrossSlotMix(Prng random, Predicate<String> allowed) {
+    CrossSlotMix(Prng random, int database, Predicate<String> allowed) {
         writes = WRITES.stream().filter(allowed).toList();
+        this.database = database;
         this.random = random;
         Collections.shuffle(tags, random);
         tags.subList(2 + random.nextInt(TAGS.size() - 1), TAGS.size()).clear();
@@ -96,7 +102,8 @@ final class CrossSlotMix {
     /// Reads all keys and deletes them.
     RedisCall takeAll() {
         String one =
-                "get @n;lrange @l 0 -1;zrange @z 0 -1 withscores;pfcount @p;unlink @n @l @z @p";
+                "get @n;lrange @l 0 -1;zrange @z 0 -1 withscores;pfcount @p;unlink @n @l @z"
+                        + " @p;select OTHER;lrange @l 0 -1;unlink @l;select OWN";
         return call(
                 RedisCall.Kind.WRITE,
                 tags.stream().map(tag -> one.replace("@", tag)).collect(Collectors.joining(";")));
@@ -130,6 +137,8 @@ final class CrossSlotMix {
             case "T" -> Integer.toString(random.chance(0.8) ? 1 + random.nextInt(60) : 86_400_000);
             case "I" -> Integer.toString(random.nextInt(8));
             case "PAYLOAD" -> RedisModel.LIST_PAYLOAD;
+            case "OWN" -> Integer.toString(database);
+            case "OTHER" -> RedisModel.OTHER_DATABASE;
             case "MOVE" -> RedisModel.MOVE_SCRIPT;
             case "UNDECLARED" -> RedisModel.UNDECLARED_SCRIPT;
             default -> word.startsWith("@") ? random.pick(tags) + word.substring(1) : word;

@@ -60,7 +60,7 @@ final class CrossSlotStore extends SimProgram {
         messages = new MessageClients(this, this::connect, isCalm);
         bursts = new BurstClients(this, this::connect);
         pipelines = new PlainPipelines(this, this::connect);
-        mix = new CrossSlotMix(random, large == null ? _ -> true : large::allows);
+        mix = new CrossSlotMix(random, database, large == null ? _ -> true : large::allows);
         scripts = new ScriptClients(this, this::connect, isCalm);
         sizes =
                 new StoreMachine.Sizes(

@@ -16,6 +16,9 @@ final class RedisModel {
     static final String NIL = "nil";
     static final String OK = "+OK";
 
+    /// The only database beside that of the clients. Its keys have this prefix in the model.
+    static final String OTHER_DATABASE = "5";
+
     /// Moves the head of a list to another one, and counts that.
     static final String MOVE_SCRIPT =
             "local v = redis.call('lpop', KEYS[1]) if v then redis.call('rpush', KEYS[2], v)"
@@ -52,9 +55,19 @@ final class RedisModel {
 
     /// Executes a command, or those of a transaction.
     String execute(List<List<String>> commands) {
-        return commands.size() == 1
-                ? reply(commands.getFirst())
-                : array(commands.stream().map(this::reply).toList());
+        List<String> replies = new ArrayList<>();
+        String prefix = "";
+        for (List<String> words : commands) {
+            if (words.getFirst().equals("select")) {
+                prefix = words.getLast().equals(OTHER_DATABASE) ? OTHER_DATABASE : "";
+                replies.add(OK);
+            } else {
+                List<String> named = new ArrayList<>(words);
+                named.set(1, prefix + words.get(1));
+                replies.add(reply(named));
+            }
+        }
+        return commands.size() == 1 ? replies.getFirst() : array(replies);
     }
 
     /// Number of keys that have not expired.
@@ -104,6 +117,13 @@ final class RedisModel {
                     reply(List.of("lpush", arguments.getFirst(), moved));
                 }
                 yield moved;
+            }
+            case "move" -> {
+                boolean moves = old != null && live(OTHER_DATABASE + key) == null;
+                if (moves) {
+                    keys.put(OTHER_DATABASE + key, keys.remove(key));
+                }
+                yield count(moves);
             }
             case "restore" -> restore(key, arguments);
             case "blpop", "mget", "mset", "msetnx", "unlink", "copy", "pfcount", "pfmerge" ->

@@ -17,7 +17,9 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.MemoryEngine;
+import dev.quorate.kv.keyspace.ExpiredKeys;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -188,5 +190,18 @@ class ExpiryTest {
 
     private static KvWrite set(Bytes key, Expiry expiry) {
         return new KvWrite.Set(key, VALUE, Condition.ALWAYS, Answer.OK, expiry);
+    }
+
+    @Test
+    void removedKeysAreCountedForInfo() {
+        Transcript log = new Transcript(ClusterVersion.V4);
+        log.apply("psetex @a 5 v");
+        log.apply("psetex @b 5 v");
+        long before = ExpiredKeys.count();
+
+        log.apply("tick 10");
+
+        // other tests may run in this process
+        assertThat(ExpiredKeys.count() - before).isGreaterThanOrEqualTo(2);
     }
 }

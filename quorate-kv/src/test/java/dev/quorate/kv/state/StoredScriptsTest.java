@@ -110,6 +110,15 @@ class StoredScriptsTest {
     }
 
     @Test
+    void anOldScriptNeedsBothRightsForTheSourceOfACopy() {
+        KvWrite copy =
+                TextLog.write("as +@all %R~{t}a ~{t}b lua return redis.call('copy', '@a', '@b')");
+
+        assertThat(test.write(copy)).isEqualTo(new Reply.Int(0));
+        assertThat(test.inVersion(ClusterVersion.V3).write(copy).toString()).contains("NOPERM");
+    }
+
+    @Test
     void theOperatorLetsAnOldEntryPass() {
         test.inVersion(ClusterVersion.V3);
         System.setProperty(ScriptReplay.INEXACT, "true");

@@ -53,9 +53,9 @@ enum PlainLoad {
                     List.of(
                             "EVALSHA "
                                     + (this == EVALSHA ? SHORT_NAME : LONG_NAME)
-                                    + " 1 account:"
+                                    + " 1 limit:"
                                     + random.nextInt(KEYS)
-                                    + " 60000");
+                                    + " 3600000");
             case UNIFORM -> transfer(random, KEYS);
             case OF_100 -> transfer(random, 100);
             case HOT -> transfer(random, 2);

@@ -150,6 +150,8 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
         return (int) checksum.getValue();
     }
 
+    /// The value in a payload of `RESTORE`.
+    ///
     /// @throws RefusedException if the bytes are no answer to `DUMP`, of this store or of Redis
     public static DumpedValue decode(Bytes dump) throws RefusedException {
         int length = dump.length() - CHECKSUM_BYTES;

@@ -3,8 +3,10 @@ package dev.quorate.kv.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
@@ -188,6 +190,21 @@ class KeyTransactionsTest {
         assertThat(last("EVAL " + MOVE + " 1 a b")).isEqualTo(":7");
         assertThat(cluster.submitted()).as("no first try").isEqualTo(before + 1);
         assertThat(last("EVAL_RO return(redis.call('get',ARGV[1])) 0 a")).isEqualTo("2");
+    }
+
+    @Test
+    void noCommandOvertakesANewScriptAlsoWithoutTheOrderOfAConnection() throws IOException {
+        Client unordered =
+                running.connect(
+                        running.start(
+                                KvServerOptions.of(
+                                                new KvServerOptions.Listener(
+                                                        ListenerRole.PLAIN, "127.0.0.1", 0))
+                                        .withOrder(CommandOrder.VSHARD)));
+
+        unordered.raw(Client.encode("EVAL", MOVE, "1", "a", "b") + Client.encode("GET", "b"));
+
+        assertThat(List.of(unordered.read(), unordered.read())).containsExactly(":1", "1");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.sim.Prng;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -46,11 +47,14 @@ final class CommandMix {
                             "zadd @z N I;zadd @z I N;zrem @z I;zpopmin @z;pexpire @z T",
                             "zscore @z I;zrange @z 0 -1 withscores;zcard @z"),
                     new Family(
-                            "pfadd @p I;pfadd @p I I;pfmerge @q @p;pexpire @p T;del @q",
-                            "pfcount @p;pfcount @p @q"),
-                    new Family(
                             "xadd @x maxlen 4 N f V;xadd @x maxlen 9 N f V;del @x",
                             "xrange @x - +;xlen @x"));
+
+    /// They need cluster version 4.
+    private static final Family HYPERLOGLOGS =
+            new Family(
+                    "pfadd @p I;pfadd @p I I;pfmerge @q @p;pexpire @p T;del @q",
+                    "pfcount @p;pfcount @p @q");
 
     private static final List<String> WHOLE =
             List.of(
@@ -76,10 +80,14 @@ final class CommandMix {
     private final List<Family> families = new ArrayList<>(FAMILIES);
     private long lastNumber = 100;
 
-    CommandMix(Prng random) {
+    /// @param firstVersion the cluster version at the start
+    CommandMix(Prng random, int firstVersion) {
         this.random = random;
+        if (firstVersion >= ClusterVersion.V4) {
+            families.add(HYPERLOGLOGS);
+        }
         // one type dominates, so that its commands meet each other
-        families.addAll(Collections.nCopies(random.pick(List.of(0, 5, 30)), random.pick(FAMILIES)));
+        families.addAll(Collections.nCopies(random.pick(List.of(0, 5, 30)), random.pick(families)));
     }
 
     private static String tag(VShardId vshard) {

@@ -39,7 +39,7 @@ final class SimStore extends SimProgram {
     SimStore(SimCluster cluster, int firstVersion) {
         super(cluster);
         oracle = new StoreOracle(cluster, firstVersion);
-        commands = new CommandMix(random);
+        commands = new CommandMix(random, firstVersion);
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(3_000, 6_000, 12_000, 200_000)),

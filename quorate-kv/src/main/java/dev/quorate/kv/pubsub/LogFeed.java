@@ -76,9 +76,9 @@ final class LogFeed {
             List<CompletableFuture<Void>> groups = new ArrayList<>();
             positions.clear();
             representatives(cluster.view())
-                    .forEach((group, vshard) -> {
+                    .forEach((group, _) -> {
                         positions.put(group, -1L);
-                        groups.add(begin(run, group, vshard));
+                        groups.add(begin(run, group));
                     });
             starting = CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new));
             ready = starting;
@@ -115,36 +115,47 @@ final class LogFeed {
 
     /// Follows a group from its present position. If it has no leader, the position of any replica
     /// is taken, which is not later.
-    private CompletableFuture<Void> begin(long started, GroupId group, VShardId vshard) {
-        return position(vshard, ReadLevel.LOCAL, Reach.HERE)
+    private CompletableFuture<Void> begin(long started, GroupId group) {
+        return position(group, ReadLevel.LOCAL, Reach.HERE)
                 .thenCompose(own ->
-                        position(vshard, ReadLevel.LINEARIZABLE, Reach.FORWARD)
+                        position(group, ReadLevel.LINEARIZABLE, Reach.FORWARD)
                                 .thenApply(index -> index >= 0 ? index : own))
                 .thenAccept(index -> {
                     if (index >= 0) {
                         follow(started, group, index);
                     } else {
                         // nothing can be written to this group now
-                        cluster.scheduler()
-                                .after(LATER_NANOS, () -> beginAgain(started, group, vshard));
+                        cluster.scheduler().after(LATER_NANOS, () -> beginAgain(started, group));
                     }
                 });
     }
 
-    private synchronized void beginAgain(long started, GroupId group, VShardId vshard) {
+    private synchronized void beginAgain(long started, GroupId group) {
         if (run == started) {
-            var _ = begin(started, group, vshard);
+            var _ = begin(started, group);
         }
     }
 
     /// The last applied index; -1 if there is no answer. From this query on, the replica keeps a
     /// burst for the feed.
-    private CompletableFuture<Long> position(VShardId vshard, ReadLevel level, Reach reach) {
+    private CompletableFuture<Long> position(GroupId group, ReadLevel level, Reach reach) {
+        VShardId vshard = representatives(cluster.view()).get(group);
+        if (vshard == null) {
+            return CompletableFuture.completedFuture(-1L);
+        }
         Bytes any = QueryCodec.encode(query.apply(-1));
         return cluster.shards()
                 .ask(vshard, any, level, POSITION, reach)
-                .handle((outcome, _) ->
-                        outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
+                .handle((outcome, _) -> {
+                    if (!(outcome instanceof Outcome.Applied applied)) {
+                        return CompletableFuture.completedFuture(-1L);
+                    }
+                    // the index of the next owner of the vShard means another entry
+                    return applied.group().equals(group)
+                            ? CompletableFuture.completedFuture(applied.at().index())
+                            : position(group, level, reach);
+                })
+                .thenCompose(index -> index);
     }
 
     private synchronized void follow(long started, GroupId group, long after) {

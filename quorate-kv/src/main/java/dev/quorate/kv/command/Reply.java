@@ -208,7 +208,7 @@ public sealed interface Reply {
 
     private static boolean hasSmallValues(Reply reply) {
         return switch (reply) {
-            case Nil _, NoSequence _, Int _, Real _, Simple _, AnyError _ -> true;
+            case Nil _, NoSequence _, Int _, Real _, Simple _, AnyError _, Verbatim _ -> true;
             case Bulk(Bytes value) -> value.length() <= Limits.SMALL_VALUE_BYTES_MAX;
             case Sequence(List<Reply> items) -> hasSmallValues(items);
             case Dictionary(List<Reply> items) -> hasSmallValues(items);

@@ -2,7 +2,6 @@ package dev.quorate.kv.keyspace;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +15,6 @@ public final class Elements {
     /// Most elements that one command moves or stores, besides those in its arguments, before
     /// cluster version 4. From then on, the limits of the entry apply beyond this number.
     public static final int MOVED_MAX = 100_000;
-
-    private static final long MOVED_BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
 
     /// About the steps for storing an element.
     private static final long STORED_STEPS = 25;
@@ -80,21 +77,26 @@ public final class Elements {
     /// Items of a limited total size.
     public static final class Collected {
         public final List<Bytes> items = new ArrayList<>();
+        private final Semantics semantics;
         private long bytes;
 
+        public Collected(Semantics semantics) {
+            this.semantics = semantics;
+        }
+
         /// Refuses more items than a reply may have.
-        public static void checkCount(long count) {
+        public static void checkCount(long count, Semantics semantics) {
             if (count > 16 * MOVED_MAX) {
-                throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
+                throw LimitExceeded.ofReply(semantics.replyBytesMax());
             }
         }
 
         public boolean add(Bytes item) {
             items.add(item);
             bytes += Reply.HEADER_BYTES + item.length();
-            checkCount(items.size());
-            if (bytes > MOVED_BYTES_MAX) {
-                throw LimitExceeded.ofReply(MOVED_BYTES_MAX);
+            checkCount(items.size(), semantics);
+            if (bytes > semantics.replyBytesMax()) {
+                throw LimitExceeded.ofReply(semantics.replyBytesMax());
             }
             return true;
         }
@@ -102,9 +104,11 @@ public final class Elements {
         /// For elements that the command will write.
         public boolean addMoved(Elements limits, Bytes item) {
             limits.checkMoved(items.size() + 1L);
-            if (bytes + Reply.HEADER_BYTES + item.length() > MOVED_BYTES_MAX) {
+            if (bytes + Reply.HEADER_BYTES + item.length() > semantics.replyBytesMax()) {
                 throw new LimitExceeded(
-                        "ERR this command can move or store at most " + MOVED_BYTES_MAX + " bytes");
+                        "ERR this command can move or store at most "
+                                + semantics.replyBytesMax()
+                                + " bytes");
             }
             return add(item);
         }

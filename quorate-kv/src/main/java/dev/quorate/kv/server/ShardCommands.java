@@ -372,8 +372,9 @@ final class ShardCommands {
                 () ->
                         await(
                                 request,
-                                route.executeLarge(
-                                        part.plan, part.allowReplica, request::published),
+                                () ->
+                                        route.executeLarge(
+                                                part.plan, part.allowReplica, request::published),
                                 List::of);
         if (part.request.large() != null) {
             send.run();

@@ -30,7 +30,7 @@ record KeyDump(Invocation call) {
                                     "2.6.0",
                                     "O(N)",
                                     "Returns the value of a key as bytes for RESTORE.")
-                            .differs("In a format of Quorate, with at most 3 MiB.")
+                            .differs("In a format of Quorate, with at most 31 MiB.")
                             .runs(KeyDump::dump));
 
     private Reply dump() throws RefusedException {

@@ -169,7 +169,7 @@ final class CombinedScores {
     }
 
     private void unite(List<Source> sources, Aggregate aggregate, Map<Bytes, Double> found) {
-        Elements.Collected room = new Elements.Collected();
+        Elements.Collected room = new Elements.Collected(keys.semantics());
         for (Source source : sources) {
             visit(
                     source,
@@ -182,7 +182,7 @@ final class CombinedScores {
     }
 
     private void intersect(List<Source> sources, Aggregate aggregate, Map<Bytes, Double> found) {
-        Elements.Collected room = new Elements.Collected();
+        Elements.Collected room = new Elements.Collected(keys.semantics());
         visit(
                 smallest(sources),
                 (member, _) -> {
@@ -200,7 +200,7 @@ final class CombinedScores {
     }
 
     private void subtract(List<Source> sources, Map<Bytes, Double> found) {
-        Elements.Collected room = new Elements.Collected();
+        Elements.Collected room = new Elements.Collected(keys.semantics());
         List<Source> others = sources.subList(1, sources.size());
         visit(
                 sources.getFirst(),

@@ -103,7 +103,7 @@ final class ElementCopy {
     private List<Element> elements(Cell part) {
         List<Element> found = new ArrayList<>();
         Elements limits = new Elements(keys);
-        Elements.Collected size = new Elements.Collected();
+        Elements.Collected size = new Elements.Collected(keys.semantics());
         keys.visitFields(
                 from,
                 part,

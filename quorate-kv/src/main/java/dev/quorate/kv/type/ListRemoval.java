@@ -62,7 +62,7 @@ final class ListRemoval {
             }
             at = hole + 1;
         }
-        Elements.Collected moved = new Elements.Collected();
+        Elements.Collected moved = new Elements.Collected(keys.semantics());
         collect(0, runStart, moved);
         int before = moved.items.size();
         collect(runEnd, list.fields(), moved);

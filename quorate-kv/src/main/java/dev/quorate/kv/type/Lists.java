@@ -247,7 +247,7 @@ public final class Lists {
         Cell list = elements.find(key, Cell.LIST, now);
         long first = words.integer();
         long last = words.integer();
-        Elements.Collected found = new Elements.Collected();
+        Elements.Collected found = new Elements.Collected(keys.semantics());
         if (list != null) {
             Span span = Span.of(first, last, list.fields());
             visit(key, list, span.first(), span.count(), found::add);
@@ -354,7 +354,7 @@ public final class Lists {
 
     private List<Bytes> take(Bytes key, Cell list, long wanted, boolean atHead) {
         long count = Math.min(wanted, list.fields());
-        Elements.Collected taken = new Elements.Collected();
+        Elements.Collected taken = new Elements.Collected(keys.semantics());
         for (long i = 0; i < count; i++) {
             long position = list.first() + (atHead ? i : list.fields() - 1 - i);
             Bytes value = keys.field(key, list, name(position));
@@ -472,7 +472,7 @@ public final class Lists {
 
     /// All elements from a position on, if they are few enough to be written again.
     private List<Bytes> part(Bytes key, Cell list, long from, long count) {
-        Elements.Collected part = new Elements.Collected();
+        Elements.Collected part = new Elements.Collected(keys.semantics());
         visit(key, list, from, count, value -> part.addMoved(elements, value));
         return part.items;
     }
@@ -650,7 +650,7 @@ public final class Lists {
     private List<Reply> positions(
             Bytes key, Cell list, Bytes wanted, long rank, long length, long most) {
         List<Reply> found = new ArrayList<>();
-        Elements.Collected size = new Elements.Collected();
+        Elements.Collected size = new Elements.Collected(keys.semantics());
         long[] compared = {0};
         long[] skipped = {Math.abs(rank) - 1};
         Keyspace.KeyVisitor visitor =

@@ -49,13 +49,13 @@ final class RandomElements {
             return amongFirst(keys, key, cell, count, random);
         }
         long wanted = count < 0 ? magnitude(count) : Math.min(count, cell.fields());
-        Elements.Collected.checkCount(wanted);
+        Elements.Collected.checkCount(wanted, keys.semantics());
         keys.work().add(wanted);
         long[] positions =
                 count < 0
                         ? random.longs(wanted, 0, cell.fields()).toArray()
                         : distinct((int) wanted, cell.fields(), random);
-        return namesAt(ranks, positions, cell);
+        return namesAt(keys, ranks, positions, cell);
     }
 
     private static long magnitude(long count) {
@@ -75,12 +75,12 @@ final class RandomElements {
         return positions;
     }
 
-    private static List<Bytes> namesAt(Ranks ranks, long[] positions, Cell cell) {
+    private static List<Bytes> namesAt(Keyspace keys, Ranks ranks, long[] positions, Cell cell) {
         long[] sorted = Arrays.stream(positions).sorted().distinct().toArray();
-        Elements.Collected names = new Elements.Collected();
+        Elements.Collected names = new Elements.Collected(keys.semantics());
         boolean hasScore = cell.kind() == Cell.SORTED_SET;
         ranks.visitAt(sorted, row -> names.add(hasScore ? ScoreOrder.parse(row).member() : row));
-        Elements.Collected chosen = new Elements.Collected();
+        Elements.Collected chosen = new Elements.Collected(keys.semantics());
         for (long position : positions) {
             chosen.add(names.items.get(Arrays.binarySearch(sorted, position)));
         }
@@ -91,13 +91,13 @@ final class RandomElements {
             Keyspace keys, Bytes key, Cell cell, long count, SplittableRandom random) {
         long wanted = keys.semantics().count(magnitude(count));
         long choice = Math.max(FIRST_MAX, count < 0 ? 0 : wanted);
-        Elements.Collected first = new Elements.Collected();
+        Elements.Collected first = new Elements.Collected(keys.semantics());
         keys.visitFields(
                 key,
                 cell,
                 Bytes.EMPTY,
                 (name, _) -> first.add(name) && first.items.size() < choice);
-        Elements.Collected chosen = new Elements.Collected();
+        Elements.Collected chosen = new Elements.Collected(keys.semantics());
         List<Bytes> left = first.items;
         for (long i = 0; i < wanted && !left.isEmpty(); i++) {
             int at = random.nextInt(left.size());

@@ -362,9 +362,9 @@ final class ScoreRanges {
     }
 
     /// Collects members after an offset.
-    private static final class Found {
+    private final class Found {
         private final List<ScoreOrder.Scored> members = new ArrayList<>();
-        private final Elements.Collected size = new Elements.Collected();
+        private final Elements.Collected size = new Elements.Collected(keys.semantics());
         private final long count;
         private final boolean onlyCounts;
         private long skipped;

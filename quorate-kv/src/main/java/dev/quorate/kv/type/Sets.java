@@ -228,7 +228,7 @@ public final class Sets {
     }
 
     private List<Bytes> members(Bytes key, @Nullable Cell set) {
-        Elements.Collected found = new Elements.Collected();
+        Elements.Collected found = new Elements.Collected(keys.semantics());
         if (set != null) {
             keys.visitFields(key, set, Bytes.EMPTY, (member, _) -> found.add(member));
         }
@@ -330,7 +330,7 @@ public final class Sets {
     }
 
     private List<Bytes> combine(SetOperation operation, List<Bytes> from) {
-        Elements.Collected found = new Elements.Collected();
+        Elements.Collected found = new Elements.Collected(keys.semantics());
         combine(operation, from, found::add);
         return found.items;
     }

@@ -38,7 +38,7 @@ final class SortPattern {
             Keyspace keys, List<Bytes> elements, long now, Elements.Collected size) {
         List<Bytes> named = new ArrayList<>();
         if (namesKeys()) {
-            Elements.Collected names = new Elements.Collected();
+            Elements.Collected names = new Elements.Collected(keys.semantics());
             elements.forEach(element ->
                     names.add(
                             bytes(

@@ -105,7 +105,7 @@ final class Sorting {
         if (gets.isEmpty()) {
             return elements.stream().map(Optional::of).toList();
         }
-        Elements.Collected size = new Elements.Collected();
+        Elements.Collected size = new Elements.Collected(keys.semantics());
         List<List<Optional<Bytes>>> columns =
                 gets.stream().map(get -> get.values(keys, elements, now, size)).toList();
         List<Optional<Bytes>> values = new ArrayList<>();
@@ -122,7 +122,7 @@ final class Sorting {
         if (cell == null) {
             return List.of();
         }
-        Elements.Collected found = new Elements.Collected();
+        Elements.Collected found = new Elements.Collected(keys.semantics());
         switch (cell.kind()) {
             case Cell.LIST ->
                     keys.visitFields(key, cell, Bytes.EMPTY, (_, value) -> found.add(value));

@@ -43,7 +43,7 @@ final class StreamClaims {
             return summary(group);
         }
         List<Reply> found = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         StreamGroup.PendingVisitor visitor =
                 (id, entry) -> {
                     long idle = Math.max(0, clockMillis - entry.millis());
@@ -80,7 +80,7 @@ final class StreamClaims {
         return new Reply.Sequence(found);
     }
 
-    private static Reply summary(StreamGroup group) {
+    private Reply summary(StreamGroup group) {
         if (group.pending() == 0) {
             return Reply.list(new Reply.Int(0), Reply.NIL, Reply.NIL, new Reply.NoSequence());
         }
@@ -93,7 +93,7 @@ final class StreamClaims {
                     return false;
                 });
         List<Reply> consumers = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         group.visitConsumers(consumer -> {
             if (consumer.pending > 0) {
                 room.require(StreamRows.content(List.of(consumer.name)));
@@ -174,7 +174,7 @@ final class StreamClaims {
         StreamGroup group = StreamGroups.require(keys, key, cell, name);
         StreamRows rows = group.rows();
         List<Claim> claims = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         for (StreamId id : ids) {
             StreamGroup.Pending before = group.pending(id);
             Bytes content = rows.get(StreamRows.entry(id));
@@ -244,7 +244,7 @@ final class StreamClaims {
         StreamGroup group = StreamGroups.require(keys, key, cell, name);
         StreamRows rows = group.rows();
         List<Claim> claims = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         long most = Math.min(count, Elements.MOVED_MAX);
         boolean withContent = !onlyIds;
         int[] visited = {0};

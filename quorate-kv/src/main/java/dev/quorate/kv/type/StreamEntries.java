@@ -3,8 +3,8 @@ package dev.quorate.kv.type;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,21 +13,24 @@ final class StreamEntries {
     /// Content of an entry that does not exist any more.
     static final Bytes NONE = StreamRows.content(List.of());
 
-    private static final long BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
-
     /// Size of a name and of the sequences around an entry.
     private static final long ENTRY_BYTES = 5 * Reply.HEADER_BYTES;
 
     private static final long PART_BYTES = Reply.HEADER_BYTES - Integer.BYTES;
 
+    private final long bytesMax;
     private long bytes;
     private int count;
+
+    StreamEntries(Semantics semantics) {
+        bytesMax = semantics.replyBytesMax();
+    }
 
     /// Whether an entry has room, which is then used.
     boolean hasRoom(Bytes content) {
         // the content begins with the number of its parts
         long size = ENTRY_BYTES + content.length() + content.asBuffer().getInt() * PART_BYTES;
-        if (bytes + size > BYTES_MAX || count == Elements.MOVED_MAX) {
+        if (bytes + size > bytesMax || count == Elements.MOVED_MAX) {
             return false;
         }
         bytes += size;
@@ -40,7 +43,7 @@ final class StreamEntries {
         if (!hasRoom(content)) {
             throw new LimitExceeded(
                     "ERR the answer exceeds "
-                            + BYTES_MAX
+                            + bytesMax
                             + " bytes or "
                             + Elements.MOVED_MAX
                             + " entries: use COUNT");

@@ -214,7 +214,7 @@ final class StreamGroups {
         }
         List<Source> sources = sources(reading, now);
         List<Delivery> deliveries = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         long nowMillis = TimeUnit.MICROSECONDS.toMillis(now);
         for (Source source : sources) {
             if (source.after() == null) {

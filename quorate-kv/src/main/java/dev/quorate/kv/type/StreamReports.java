@@ -88,10 +88,10 @@ final class StreamReports {
         return new Reply.Dictionary(parts);
     }
 
-    private static Reply end(StreamRows rows, StreamHeader stream, boolean isLast) {
+    private Reply end(StreamRows rows, StreamHeader stream, boolean isLast) {
         return stream.entries() == 0
                 ? Reply.NIL
-                : new StreamEntries()
+                : new StreamEntries(keys.semantics())
                         .range(rows, stream.first(), stream.last(), 1, isLast)
                         .getFirst();
     }
@@ -114,9 +114,9 @@ final class StreamReports {
         return read == StreamHeader.UNKNOWN ? null : stream.added() - read;
     }
 
-    private static List<StreamGroup> groupsOf(StreamRows rows) {
+    private List<StreamGroup> groupsOf(StreamRows rows) {
         List<StreamGroup> groups = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         rows.visitGroups((name, row) -> {
             room.require(StreamRows.content(List.of(name)));
             return groups.add(StreamGroup.decode(rows, name, row));
@@ -124,7 +124,7 @@ final class StreamReports {
         return groups;
     }
 
-    private static Reply groups(StreamRows rows, StreamHeader stream) {
+    private Reply groups(StreamRows rows, StreamHeader stream) {
         List<Reply> found = new ArrayList<>();
         for (StreamGroup group : groupsOf(rows)) {
             List<Reply> parts = new ArrayList<>();
@@ -139,9 +139,9 @@ final class StreamReports {
         return new Reply.Sequence(found);
     }
 
-    private static Reply consumers(StreamGroup group, long clockMillis) {
+    private Reply consumers(StreamGroup group, long clockMillis) {
         List<Reply> found = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         group.visitConsumers(consumer -> {
             room.require(StreamRows.content(List.of(consumer.name)));
             List<Reply> parts = new ArrayList<>();
@@ -165,7 +165,7 @@ final class StreamReports {
     private Reply full(Bytes key, Cell cell, long count) {
         StreamHeader stream = StreamHeader.of(cell);
         StreamRows rows = new StreamRows(keys, key, cell);
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         List<Reply> parts = numbers(stream);
         add(
                 parts,

@@ -135,7 +135,7 @@ public final class Streams {
                                     "Returns the entries of streams after an ID, or waits for"
                                             + " some.")
                             .differs(
-                                    "A reply ends after 100,000 entries or 16 MiB, also with a"
+                                    "A reply ends after 100,000 entries or 32 MiB, also with a"
                                             + " larger COUNT; the next call continues.")
                             .runs(on -> on.read(on.reading(/* hasGroup= */ false))),
                     STREAM.write("xreadgroup", -7)
@@ -150,7 +150,7 @@ public final class Streams {
                                     "Returns entries that no other consumer of the group receives,"
                                             + " or waits for some.")
                             .differs(
-                                    "A reply ends after 100,000 entries or 16 MiB, also with a"
+                                    "A reply ends after 100,000 entries or 32 MiB, also with a"
                                             + " larger COUNT; the next call continues.")
                             .runs(on -> on.groups.read(on.reading(/* hasGroup= */ true), on.now)),
                     STREAM.read("xrevrange", -4)
@@ -455,7 +455,8 @@ public final class Streams {
             return Reply.list();
         }
         StreamRows rows = new StreamRows(keys, key, cell);
-        return new Reply.Sequence(new StreamEntries().range(rows, from, last, count, isBackward));
+        return new Reply.Sequence(
+                new StreamEntries(keys.semantics()).range(rows, from, last, count, isBackward));
     }
 
     /// Start of a range: `-`, `+`, an id, or `(` and an id that does not belong to it.
@@ -487,7 +488,7 @@ public final class Streams {
     /// `XREAD`, without waiting.
     private Reply read(StreamReading reading) {
         List<Reply> found = new ArrayList<>();
-        StreamEntries room = new StreamEntries();
+        StreamEntries room = new StreamEntries(keys.semantics());
         for (int i = 0; i < reading.keys().size(); i++) {
             Bytes key = reading.keys().get(i);
             Bytes after = reading.ids().get(i);

@@ -146,7 +146,8 @@ final class LogFeed {
         Bytes any = QueryCodec.encode(query.apply(-1));
         return cluster.shards()
                 .ask(vshard, any, level, POSITION, reach)
-                .handle((outcome, _) -> {
+                .exceptionally(failure -> new Outcome.Unknown(failure.toString()))
+                .thenCompose(outcome -> {
                     if (!(outcome instanceof Outcome.Applied applied)) {
                         return CompletableFuture.completedFuture(-1L);
                     }
@@ -154,8 +155,7 @@ final class LogFeed {
                     return applied.group().equals(group)
                             ? CompletableFuture.completedFuture(applied.at().index())
                             : position(group, level, reach);
-                })
-                .thenCompose(index -> index);
+                });
     }
 
     private synchronized void follow(long started, GroupId group, long after) {

@@ -40,6 +40,7 @@ module dev.quorate.core {
             dev.quorate.node,
             quorate.app;
     exports dev.quorate.session to
+            dev.quorate.kv,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.shard to

@@ -11,6 +11,7 @@ import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -165,7 +166,7 @@ final class StoreOracle implements StoreMachine.Observer {
 
     @Override
     public void applied(GroupId group, StateMachine.Command command, Bytes result) {
-        List<Object> seen = List.of(command, result);
+        List<Object> seen = List.of(withoutExpiredResults(command), result);
         Position at = new Position(group, command.index(), command.stampMicros());
         List<Object> first = applied.putIfAbsent(at, seen);
         if (first == null && seen.equals(earlier.get(at))) {
@@ -191,6 +192,19 @@ final class StoreOracle implements StoreMachine.Observer {
     /// False for the requests of [ScriptClients], which checks them itself.
     private static boolean usesKeys(KvWrite write) {
         return NamedScripts.callsOf(write).stream().noneMatch(call -> call.keys().isEmpty());
+    }
+
+    /// A replica that was not restarted forgets a result that has left with its vShard once more
+    /// when it expires. That changes no row.
+    private static StateMachine.Command withoutExpiredResults(StateMachine.Command command) {
+        return new StateMachine.Command(
+                command.index(),
+                command.stampMicros(),
+                command.command(),
+                command.rememberAs(),
+                command.forget().stream()
+                        .filter(name -> ShardRow.isOne(name) || LockRows.isOne(name))
+                        .toList());
     }
 
     /// The writes of clients that an entry has executed.

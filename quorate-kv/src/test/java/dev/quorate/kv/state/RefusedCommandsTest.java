@@ -73,7 +73,8 @@ class RefusedCommandsTest {
     @Test
     void copyOfTooLargeValues() {
         TestMachine test = new TestMachine();
-        for (int i = 0; i < 34; i++) { write(test, "rpush {k}l " + "x".repeat(1_000_000));
+        for (int i = 0; i < 34; i++) {
+            write(test, "rpush {k}l " + "x".repeat(1_000_000));
         }
         assertThat(write(test, "copy {k}l {k}t")).isInstanceOf(Reply.Failure.class);
         assertThat(read(test, "llen {k}t")).isEqualTo(new Reply.Int(0));

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -30,6 +31,11 @@ public interface Cluster {
 
     /// Shards of the whole cluster.
     Shards shards();
+
+    /// A group, addressed directly, also while it has no vShard; null if this cluster offers none.
+    default @Nullable ReplicatedGroup group(GroupId group) {
+        return null;
+    }
 
     /// Queries over many vShards; null if this is no node.
     default @Nullable Queries queries() {

@@ -224,6 +224,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             }
 
             @Override
+            public ReplicatedGroup group(GroupId group) {
+                return Quorate.this.group(group);
+            }
+
+            @Override
             public Cluster completingOn(Executor another) {
                 return Quorate.this.completingOn(another);
             }
@@ -333,6 +338,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     /// A group, addressed directly. This method does not check that it exists: a request shows it.
+    @Override
     public ReplicatedGroup group(GroupId group) {
         return new ReplicatedGroup(gateway, group);
     }

@@ -145,7 +145,7 @@ public final class SteppedNode implements Cluster {
         return queries;
     }
 
-    /// See [Quorate#group].
+    @Override
     public ReplicatedGroup group(GroupId group) {
         return new ReplicatedGroup(gateway, group);
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// returned, so a slow consumer uses no memory.
 public final class Watch implements AutoCloseable {
     /// How long one request waits for a change.
-    static final Duration WAIT = Duration.ofSeconds(10);
+    public static final Duration WAIT = Duration.ofSeconds(10);
 
     /// Any replica may answer, but not one that has been cut off.
     private static final ReadLevel ANY = new ReadLevel.Bounded(WAIT.toNanos() / 1_000);
@@ -55,11 +55,13 @@ public final class Watch implements AutoCloseable {
         /// The leader: it may keep older changes than a replica that has restarted.
         LEADER;
 
-        ReadLevel level() {
+        /// The level of a request to it.
+        public ReadLevel level() {
             return this == ANY ? Watch.ANY : ReadLevel.LINEARIZABLE;
         }
 
-        Reach reach() {
+        /// Where such a request may go.
+        public Reach reach() {
             return this == ANY ? Reach.HERE : Reach.FORWARD;
         }
     }

@@ -1,18 +1,26 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Cluster;
+import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Watch;
 import dev.quorate.service.ChangeReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
-/// The changes in the log of one group. Requests are routed by vShard, so each goes to one that the
-/// group owns now, and a reply of another group is dropped: its indexes mean other entries.
+/// The changes in the log of one group. A group may lose its last vShard before they are read, so
+/// it is asked directly. Where that is not possible, a request goes to a vShard that the group owns
+/// now, and a reply of another group is dropped: its indexes mean other entries.
 ///
 /// @param query encodes the request for the changes after an index
 /// @param behind called for each reply that had no room for all changes
@@ -23,6 +31,43 @@ record GroupLog(Cluster cluster, GroupId group, LongFunction<Bytes> query, Runna
 
     @Override
     public CompletableFuture<Outcome> after(long index, Watch.Replica replica) {
+        CompletableFuture<Outcome> asked =
+                ask(
+                        cluster,
+                        group,
+                        query.apply(index),
+                        replica.level(),
+                        Watch.WAIT,
+                        replica.reach());
+        return GivingUp.on(asked, asked.thenApply(this::noted));
+    }
+
+    /// The groups that can be asked now.
+    static List<GroupId> all(Cluster cluster) {
+        ClusterView view = cluster.view();
+        return Stream.concat(
+                        view.groupOfVShard().stream(),
+                        view.groups().stream()
+                                .map(ClusterView.Group::id)
+                                .filter(id ->
+                                        !id.equals(GroupId.METADATA) && cluster.group(id) != null))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Asks one group.
+    static CompletableFuture<Outcome> ask(
+            Cluster cluster,
+            GroupId group,
+            Bytes query,
+            ReadLevel level,
+            Duration time,
+            Reach reach) {
+        ReplicatedGroup direct = cluster.group(group);
+        if (direct != null && cluster.view().group(group) != null) {
+            return direct.ask(query, level, time, reach);
+        }
         int vshard = cluster.view().groupOfVShard().indexOf(group);
         if (vshard < 0) {
             return CompletableFuture.completedFuture(
@@ -33,14 +78,15 @@ record GroupLog(Cluster cluster, GroupId group, LongFunction<Bytes> query, Runna
                             group + " has no vShard"));
         }
         CompletableFuture<Outcome> asked =
-                Watch.source(cluster.shards().withoutRetries(), new VShardId(vshard), query)
-                        .after(index, replica);
+                cluster.shards()
+                        .withoutRetries()
+                        .ask(new VShardId(vshard), query, level, time, reach);
         return GivingUp.on(
                 asked,
                 asked.thenApply(outcome ->
                         outcome instanceof Outcome.Applied applied && !applied.group().equals(group)
                                 ? new Outcome.Unknown("v" + vshard + " has left " + group)
-                                : noted(outcome)));
+                                : outcome));
     }
 
     private Outcome noted(Outcome outcome) {

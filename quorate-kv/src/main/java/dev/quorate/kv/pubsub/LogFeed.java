@@ -6,13 +6,10 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.node.Cluster;
-import dev.quorate.node.ClusterView;
 import dev.quorate.node.CompactedException;
 import dev.quorate.node.Watch;
 import dev.quorate.service.Change;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +72,8 @@ final class LogFeed {
             run++;
             List<CompletableFuture<Void>> groups = new ArrayList<>();
             positions.clear();
-            representatives(cluster.view())
-                    .forEach((group, _) -> {
+            GroupLog.all(cluster)
+                    .forEach(group -> {
                         positions.put(group, -1L);
                         groups.add(begin(run, group));
                     });
@@ -104,15 +101,6 @@ final class LogFeed {
         return watch == null ? positions.getOrDefault(group, 0L) : watch.index();
     }
 
-    /// One vShard of each group that has any.
-    private static Map<GroupId, VShardId> representatives(ClusterView view) {
-        Map<GroupId, VShardId> vshards = new TreeMap<>();
-        for (int i = 0; i < view.groupOfVShard().size(); i++) {
-            vshards.putIfAbsent(view.groupOfVShard().get(i), new VShardId(i));
-        }
-        return vshards;
-    }
-
     /// Follows a group from its present position. If it has no leader, the position of any replica
     /// is taken, which is not later.
     private CompletableFuture<Void> begin(long started, GroupId group) {
@@ -131,7 +119,7 @@ final class LogFeed {
     }
 
     private synchronized void beginAgain(long started, GroupId group) {
-        if (run == started) {
+        if (run == started && GroupLog.all(cluster).contains(group)) {
             var _ = begin(started, group);
         }
     }
@@ -139,23 +127,10 @@ final class LogFeed {
     /// The last applied index; -1 if there is no answer. From this query on, the replica keeps a
     /// burst for the feed.
     private CompletableFuture<Long> position(GroupId group, ReadLevel level, Reach reach) {
-        VShardId vshard = representatives(cluster.view()).get(group);
-        if (vshard == null) {
-            return CompletableFuture.completedFuture(-1L);
-        }
-        Bytes any = QueryCodec.encode(query.apply(-1));
-        return cluster.shards()
-                .ask(vshard, any, level, POSITION, reach)
-                .exceptionally(failure -> new Outcome.Unknown(failure.toString()))
-                .thenCompose(outcome -> {
-                    if (!(outcome instanceof Outcome.Applied applied)) {
-                        return CompletableFuture.completedFuture(-1L);
-                    }
-                    // the index of the next owner of the vShard means another entry
-                    return applied.group().equals(group)
-                            ? CompletableFuture.completedFuture(applied.at().index())
-                            : position(group, level, reach);
-                });
+        return GroupLog.ask(
+                        cluster, group, QueryCodec.encode(query.apply(-1)), level, POSITION, reach)
+                .handle((outcome, _) ->
+                        outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
     }
 
     private synchronized void follow(long started, GroupId group, long after) {
@@ -193,7 +168,7 @@ final class LogFeed {
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         if (!cluster.view().groupOfVShard().contains(group)) {
-            return; // it is followed again if it gets a vShard
+            return; // it was removed, or is followed again
         }
         if (after == 0 && cause instanceof CompactedException kept) {
             // the beginning of a new group
@@ -214,8 +189,8 @@ final class LogFeed {
                                     return;
                                 }
                                 if (ready != null && ready.isDone()) {
-                                    representatives(cluster.view())
-                                            .forEach((group, _) -> {
+                                    GroupLog.all(cluster)
+                                            .forEach(group -> {
                                                 long after = positions.getOrDefault(group, 0L);
                                                 if (!watches.containsKey(group) && after >= 0) {
                                                     follow(started, group, after);

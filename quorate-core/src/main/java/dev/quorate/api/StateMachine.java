@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// source or anything outside the state.
 ///
 /// Two methods never run at the same time for one group, and each call sees the effects of the
-/// earlier ones, but it may come from another thread. Machines of different groups may run in
-/// parallel.
+/// earlier ones. All come from one thread, unless [StateMachineFactory#mayChangeThreads]. Machines
+/// of different groups may run in parallel.
 ///
 /// Each method may throw [GoneBack]: the machine is then closed and reopened.
 public interface StateMachine extends AutoCloseable {

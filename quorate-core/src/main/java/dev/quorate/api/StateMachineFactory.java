@@ -51,6 +51,12 @@ public interface StateMachineFactory {
         return "";
     }
 
+    /// Whether the calls of a machine, which never overlap, may come from different threads. Then a
+    /// long call holds up only its own group; otherwise also the other groups of its lane.
+    default boolean mayChangeThreads() {
+        return false;
+    }
+
     /// The version of each hosted service, by name. The node announces them to the cluster.
     default Map<String, Integer> versions() {
         return Map.of();

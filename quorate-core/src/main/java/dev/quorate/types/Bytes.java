@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// An immutable byte sequence, compared by content.
-public final class Bytes {
+public final class Bytes implements Comparable<Bytes> {
     /// No bytes.
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -95,6 +95,13 @@ public final class Bytes {
     @Override
     public boolean equals(Object other) {
         return other instanceof Bytes that && Arrays.equals(content, that.content);
+    }
+
+    /// As [#compareUnsigned]. Hash maps use it where many keys have the same hash code, as the rows
+    /// of a list do.
+    @Override
+    public int compareTo(Bytes other) {
+        return compareUnsigned(this, other);
     }
 
     @Override

@@ -86,6 +86,11 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     }
 
     @Override
+    public boolean mayChangeThreads() {
+        return true;
+    }
+
+    @Override
     public int versionOf(Bytes command) {
         return DataRequests.versionOf(command);
     }

@@ -1,6 +1,7 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -210,9 +211,8 @@ final class RowTable {
         return (int) (slot >>> Integer.SIZE);
     }
 
-    /// Spreads the hash, whose upper bits depend on more bytes than its lower ones.
+    /// Not [Bytes#hashCode], which is equal for many rows that end with consecutive numbers.
     private static int hash(Bytes key) {
-        int hash = key.hashCode() * 0x9e3779b9;
-        return hash ^ hash >>> 15;
+        return (int) Hash64.of(key);
     }
 }

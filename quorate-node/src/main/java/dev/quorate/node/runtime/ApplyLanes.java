@@ -76,7 +76,8 @@ public final class ApplyLanes {
                             "quorate-apply-" + i,
                             ForStateMachine::group,
                             all::measured,
-                            () -> all.sizes.measure(lane)));
+                            () -> all.sizes.measure(lane),
+                            factory.mayChangeThreads()));
         }
         return all;
     }

@@ -40,6 +40,7 @@ final class SharedLane<T> {
     private final Function<T, GroupId> groupOf;
     private final Function<GroupId, LaneWorker<T>> workers;
     private final Runnable whenAlone;
+    private final boolean hasSpare;
     private final LaneQueue<T> queue = new LaneQueue<>();
     private final AtomicReference<@Nullable Call> running = new AtomicReference<>();
     private final Queue<Call> returned = new ConcurrentLinkedQueue<>();
@@ -87,7 +88,9 @@ final class SharedLane<T> {
             String name,
             Function<T, GroupId> groupOf,
             Function<GroupId, LaneWorker<T>> workers,
-            Runnable whenAlone) {
+            Runnable whenAlone,
+            boolean hasSpare) {
+        this.hasSpare = hasSpare;
         this.name = name;
         this.groupOf = groupOf;
         this.workers = workers;
@@ -98,12 +101,14 @@ final class SharedLane<T> {
     ///
     /// @param workers creates the worker of a group, at its first work
     /// @param whenAlone runs between calls, while no worker of the lane runs
+    /// @param hasSpare false if workers must stay on one thread
     static <T> SharedLane<T> start(
             String name,
             Function<T, GroupId> groupOf,
             Function<GroupId, LaneWorker<T>> workers,
-            Runnable whenAlone) {
-        SharedLane<T> lane = new SharedLane<>(name, groupOf, workers, whenAlone);
+            Runnable whenAlone,
+            boolean hasSpare) {
+        SharedLane<T> lane = new SharedLane<>(name, groupOf, workers, whenAlone, hasSpare);
         lane.spawn(lane::own);
         return lane;
     }
@@ -132,7 +137,9 @@ final class SharedLane<T> {
     private void own() {
         boolean isOwner = true;
         try {
-            spawn(this::watch);
+            if (hasSpare) {
+                spawn(this::watch);
+            }
             while (isOwner && !isDrained()) {
                 isOwner = turn();
             }

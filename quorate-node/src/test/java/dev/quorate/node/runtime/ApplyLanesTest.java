@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.Drop;
@@ -145,14 +147,23 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
-                        group ->
-                                new Registers() {
+                        new StateMachineFactory() {
+                            @Override
+                            public StateMachine open(GroupId group) {
+                                return new Registers() {
                                     @Override
                                     public Bytes query(Bytes query, QueryContext context) {
                                         released.join();
                                         return super.query(query, context);
                                     }
-                                },
+                                };
+                            }
+
+                            @Override
+                            public boolean mayChangeThreads() {
+                                return true;
+                            }
+                        },
                         snapshot,
                         StateStore.NONE,
                         CheckResources.WITHOUT_FILES,

@@ -138,6 +138,7 @@ public final class QueuedTransaction {
                     "ERR the transaction exceeds %d bytes or %d arguments"
                             .formatted(Limits.REQUEST_BYTES_MAX, Limits.REQUEST_ARGUMENTS_MAX));
         }
+        size.requireMemory();
         long moreBytes = own.bytes() + ARGUMENT_BYTES * own.arguments();
         if (!memory.queue(moreBytes, longBytes)) {
             throw shortOfMemory();

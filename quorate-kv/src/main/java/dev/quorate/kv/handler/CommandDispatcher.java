@@ -248,7 +248,9 @@ public final class CommandDispatcher {
             CommandSpec spec = command.spec();
             session.began(spec.name());
             clients.users().check(session, spec, request);
-            if (!route.hasLargeRequests()) {
+            if (route.hasLargeRequests()) {
+                RequestSize.of(request).requireMemory();
+            } else {
                 RequestSize.of(request).requireSmall();
             }
             Database database = session.database();

@@ -17,7 +17,10 @@ public record RequestSize(long bytes, long arguments) {
     private static final int COPIES = 4;
 
     /// Memory for the objects and rows of one argument while its request runs.
-    private static final int ARGUMENT_BYTES = 256;
+    private static final int ARGUMENT_BYTES = 512;
+
+    /// Most memory for one request: the rest of the heap is needed meanwhile.
+    private static final long MEMORY_BYTES_MAX = Runtime.getRuntime().maxMemory() * 2 / 3;
 
     /// Measures a request.
     public static RequestSize of(List<Bytes> request) {
@@ -42,6 +45,15 @@ public record RequestSize(long bytes, long arguments) {
     /// Estimated memory for executing it as a large request, in bytes.
     public long memoryBytes() {
         return COPIES * bytes + ARGUMENT_BYTES * arguments;
+    }
+
+    /// Refuses a request for which the heap is too small.
+    public void requireMemory() throws RefusedException {
+        if (memoryBytes() > MEMORY_BYTES_MAX) {
+            throw RefusedException.limit(
+                    "ERR the request needs about %d MiB of memory, and this node has %d for it: divide it, or raise the heap"
+                            .formatted(memoryBytes() >> 20, MEMORY_BYTES_MAX >> 20));
+        }
     }
 
     /// Refuses a large request.

@@ -158,7 +158,7 @@ public final class KeyTransactions {
         List<KeyRead> reads = new ArrayList<>();
         for (SlotRequest request : requests) {
             slots = slots.union(request.slots());
-            reads.addAll(KeyRead.of(request.step()));
+            reads.addAll(isLarge ? List.of() : KeyRead.of(request.step()));
         }
         List<SlotBytes> firstReads = new ArrayList<>(reads.size());
         int bytes = 0;
@@ -175,7 +175,11 @@ public final class KeyTransactions {
                         workspace.allowStaging(stagedStamps);
                     }
                     workspace.countWith(receivers);
-                    workspace.fetch(reads);
+                    if (isLarge) {
+                        workspace.fetchMany(KeyRead.of(requests.getFirst().step()));
+                    } else {
+                        workspace.fetch(reads);
+                    }
                     return execute(requests, mode, isLarge, workspace);
                 };
         return runner.run(

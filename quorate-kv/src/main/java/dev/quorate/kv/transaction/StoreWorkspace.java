@@ -36,6 +36,8 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Stamps that each slot has for one microsecond.
     private static final int STAMPS = 64;
 
+    private static final int FETCHED_TOGETHER = 8_192;
+
     private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
 
     /// The result of a request.
@@ -82,6 +84,17 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Lets scripts count the receivers of their messages.
     void countWith(Receivers counter) {
         receivers = counter;
+    }
+
+    /// The same for a large request. To save memory, a further run fetches them again.
+    void fetchMany(List<KeyRead> reads) {
+        for (int from = 0; from < reads.size(); from += FETCHED_TOGETHER) {
+            List<KeyRead> some =
+                    reads.subList(from, Math.min(reads.size(), from + FETCHED_TOGETHER));
+            stored.fetch(some);
+            some.forEach(
+                    read -> access.readUncached(read.encoded().slot(), read.encoded().content()));
+        }
     }
 
     /// Lets requests write ahead of the commit; only for a job that runs alone.

@@ -7,6 +7,7 @@ import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
 import dev.quorate.node.Cluster;
+import dev.quorate.types.Limits;
 import dev.quorate.types.VShardId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -44,6 +45,8 @@ final class RespChannel {
     static KvServerOptions options(ListenerRole role) {
         return KvServerOptions.of(new KvServerOptions.Listener(role, "node", 1))
                 .withOrder(CommandOrder.VSHARD)
+                // entries name this limit, and the oracle compares them across cluster versions
+                .withBytesMax(Limits.REQUEST_BYTES_MAX, Limits.SMALL_VALUE_BYTES_MAX)
                 .withClientBytesMax(1L << 40);
     }
 

@@ -67,6 +67,8 @@ final class CommandMix {
                     "scard @e",
                     "pfcount @p",
                     "pfcount @q",
+                    "exists @p",
+                    "exists @q",
                     "zrange @z 0 -1 withscores",
                     "xrange @x - +");
 

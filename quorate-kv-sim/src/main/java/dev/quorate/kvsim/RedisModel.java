@@ -92,7 +92,8 @@ final class RedisModel {
                 keys.put(key, new Value(List.of(arguments.getFirst()), expiry));
                 yield OK;
             }
-            case "del" -> count(old != null && keys.remove(key) != null);
+            case "exists" -> count(old != null);
+case "del" -> count(old != null && keys.remove(key) != null);
             case "pexpire" -> {
                 if (old != null) {
                     keys.put(key, new Value(old.items(), after(arguments.getFirst())));

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Served;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.RecordedQuery;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
@@ -275,6 +276,15 @@ final class Request {
     RaftInput.Propose proposal(Entry.Kind entry) {
         long afterMicros = entry == Entry.Kind.SESSION_COMMAND ? afterMicros(payload()) : 0;
         return new RaftInput.Propose(id, entry, payload(), afterMicros);
+    }
+
+    /// The other node for whose replica a read of this node is meant; null for any replica.
+    @Nullable NodeId addressee() {
+        RecordedQuery query =
+                kind() == Kind.READ && origin() == null && reach() == NodeInput.Reach.FORWARD
+                        ? RecordedQuery.in(payload())
+                        : null;
+        return query == null ? null : query.replica();
     }
 
     /// Why no leader could take it.

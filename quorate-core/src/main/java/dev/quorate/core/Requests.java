@@ -113,7 +113,10 @@ final class Requests {
     /// Routes a request, or parks it.
     void route(Request request) {
         GroupReplica group = directory.hosted(request.group());
-        if (group == null) {
+        NodeId addressee = request.addressee();
+        if (addressee != null) {
+            forward(request, addressee);
+        } else if (group == null) {
             routeElsewhere(request);
         } else if (!group.serves(request.kind())) {
             refuse(request, Code.STOPPING, Retry.LATER, null, group.whyStopped());

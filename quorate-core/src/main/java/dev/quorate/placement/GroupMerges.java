@@ -1,5 +1,6 @@
 package dev.quorate.placement;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.GroupMerge;
 import dev.quorate.metadata.MetadataEntry;
@@ -44,7 +45,10 @@ public final class GroupMerges {
             }
             if (!moves.isEmpty()) {
                 entries.add(new MetadataEntry.Batch(moves));
-            } else if (owned.isEmpty() && !view.vshardMoves().involves(merge.group())) {
+            } else if (owned.isEmpty()
+                    && !view.vshardMoves().involves(merge.group())
+                    && (!ArchiveSettings.isOn(view)
+                            || ArchiveSettings.hasRead(view, merge.group()))) {
                 entries.add(new GroupMerge.Complete(merge.group()));
             }
         }

@@ -3,6 +3,7 @@ package dev.quorate.recovery;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataCodec;
@@ -163,6 +164,11 @@ final class RecoveryPlanner {
         }
         if (!plan.finding(GroupId.METADATA).isComplete()) {
             entries.addAll(IssuedNumbers.skipping(view));
+        }
+        if (!entries.isEmpty() && ArchiveSettings.isOn(view)) {
+            entries.add(
+                    new MetadataEntry.SetClusterSetting(
+                            ArchiveSettings.RECOVERED, Long.toString(lastMicros())));
         }
         if (!entries.isEmpty()) {
             MetadataEntry batch = new MetadataEntry.Batch(entries);

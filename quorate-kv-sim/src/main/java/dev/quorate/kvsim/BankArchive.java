@@ -3,12 +3,17 @@ package dev.quorate.kvsim;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.node.WholeState;
-import dev.quorate.node.backup.ChangeFollower;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,9 @@ final class BankArchive {
     /// A row's key follows its kind and vShard.
     private static final int KEY_AT = 3;
 
+    private static final long ENOUGH_BYTES = 1 << 20;
+    private static final long CLOCKS_MICROS = 500_000;
+
     record Backup(
             List<List<Bytes>> pieces,
             long stampMicros,
@@ -34,10 +42,19 @@ final class BankArchive {
     /// The last backup, with the changes since the round before it.
     private Map<String, Long> restored = Map.of();
 
+    private @Nullable Backup base;
+    private long untilMicros;
+    private final ReplicaFollower.Bounds bounds;
+    private final boolean isCalm;
     private boolean isStopped;
 
-    BankArchive(SimBank bank) {
+    BankArchive(SimBank bank, boolean isCalm) {
         this.bank = bank;
+        this.isCalm = isCalm;
+        bounds =
+                new ReplicaFollower.Bounds(
+                        bank.random.pick(List.of(2_000L, ENOUGH_BYTES, ENOUGH_BYTES)),
+                        Duration.ofSeconds(1));
     }
 
     static ClusterExport export(StoreProcess process) {
@@ -50,34 +67,82 @@ final class BankArchive {
         return backup;
     }
 
-    /// Follows one sequence of changes, until some are lost.
+    /// Writes the archive on one node for a while, from where the last one has stopped. The fields
+    /// of this class are the files.
     void follow(StoreProcess process) {
         ClusterExport export = export(process);
-        ChangeFollower follower =
-                new ChangeFollower(export, bank.random.pick(List.of(2_000, 1 << 20, 1 << 20)));
-        Backup base = null;
-        while (!isStopped) {
-            try {
-                ChangeFollower.Round round = follower.round();
+        MetadataView view = process.node.wholeState().confirmed();
+        if (!ArchiveSettings.isOn(view)) {
+            set(process, ArchiveSettings.ARCHIVE, "simulated");
+            return;
+        }
+        ReplicaFollower follower =
+                new ReplicaFollower(
+                        export, process.id, bounds, ArchiveSettings.lineage(view), untilMicros);
+        bank.count(base == null ? "begun archives" : "continued archives");
+        try {
+            while (!isStopped && !bank.random.chance(0.1)) {
+                ChangeSource.Round round = follower.round();
                 if (base != null) {
                     replay(base, round);
                 }
-                if (round.isLast()) {
-                    bank.count("full recordings");
-                    break;
+                untilMicros = round.untilMicros();
+                if (!round.drained().isEmpty()) {
+                    set(process, ArchiveSettings.READ, ArchiveSettings.read(round.drained()));
+                    bank.count("drained groups");
                 }
                 if (round.mayPrecedeBackup() && (base == null || bank.random.chance(0.1))) {
                     base = backUp(export);
                 }
-            } catch (WholeState.Failed failed) {
-                bank.cluster.event("the archive waits: " + failed.getMessage());
+                process.sleep(
+                        bank.random.nextLong(bank.random.pick(List.of(60_000_000L, 400_000_000L))));
             }
-            process.sleep(bank.random.nextLong(60_000_000));
+        } catch (ChangesMissed missed) {
+            if (base != null && isCalm && bounds.bytesMax() == ENOUGH_BYTES) {
+                throw bank.cluster.unsafe(
+                        "without any fault the archive has a hole: " + missed.getMessage());
+            }
+            bank.count("holes");
+            base = null;
+            untilMicros = 0;
         }
-        follower.end();
     }
 
-    private void replay(Backup base, ChangeFollower.Round round) {
+    private void set(StoreProcess process, String name, String value) {
+        bank.cluster.propose(process.id, new MetadataEntry.SetClusterSetting(name, value));
+    }
+
+    /// Lets the archive go on, after the load has ended.
+    void resume() {
+        isStopped = false;
+        bank.repeat(Duration.ofMillis(50), () -> bank.operate(this::follow));
+    }
+
+    /// Ends the archive once it has reached the present.
+    void finish() {
+        long endMicros = bank.cluster.simulation().trueTimeMicros() + CLOCKS_MICROS;
+        bank.cluster.await(
+                "the archive",
+                Duration.ofSeconds(60),
+                () ->
+                        base != null && untilMicros > Math.max(endMicros, base.stampMicros())
+                                ? ""
+                                : "it has reached " + untilMicros);
+        isStopped = true;
+        bank.cluster.propose(
+                bank.nodes().getFirst(),
+                new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, ""));
+    }
+
+    /// Checks that the last backup and its changes give the final balances.
+    void requireWhole(Map<String, Long> balances) {
+        if (!restored.equals(balances)) {
+            throw bank.cluster.unsafe("the archive gives " + restored + " instead of " + balances);
+        }
+        bank.count("whole archives");
+    }
+
+    private void replay(Backup base, ChangeSource.Round round) {
         long micros = 0;
         for (RowChange change : round.changes()) {
             if (change.micros() > Math.max(micros, base.stampMicros())) {

@@ -6,6 +6,7 @@ import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
 import dev.quorate.transaction.LockTable;
@@ -43,14 +44,15 @@ public enum BankScenario implements ApplicationScenario {
     Map<String, Integer> playCounting(SimCluster cluster) {
         SimBank bank = new SimBank(cluster);
         StoreScenario sizes = this == BANK ? StoreScenario.STORE_CALM : StoreScenario.STORE_RECOVER;
+        boolean isCalm = this == BANK && bank.random.chance(0.3);
         cluster.create(
                 bank,
                 sizes.config(bank.random),
-                StoreScenario.drawFaults(bank.random),
+                isCalm ? Faults.NONE : StoreScenario.drawFaults(bank.random),
                 SECONDS,
                 ClusterVersion.LATEST);
         try {
-            run(bank);
+            run(bank, isCalm);
             return bank.counts;
         } catch (Violation violation) {
             throw violation;
@@ -61,7 +63,7 @@ public enum BankScenario implements ApplicationScenario {
         }
     }
 
-    private void run(SimBank bank) {
+    private void run(SimBank bank, boolean isCalm) {
         settle(bank);
         bank.repeat(Duration.ofMillis(bank.random.pick(List.of(15, 60))), bank::transfer);
         bank.repeat(
@@ -71,11 +73,22 @@ public enum BankScenario implements ApplicationScenario {
             recover(bank);
             return;
         }
-        BankArchive archive = new BankArchive(bank);
+        BankArchive archive = new BankArchive(bank, isCalm);
         bank.repeat(Duration.ofMillis(50), () -> bank.operate(archive::follow));
-        bank.cluster.storm(0.7);
+        bank.cluster.storm(1.5);
         BankArchive.Backup backup = archive.stop();
-        bank.requireTotal("the bank", settle(bank));
+        bank.stop();
+        bank.cluster.simulation().heal();
+        // merges wait for the archive, which is checked after the last write
+        archive.resume();
+        bank.cluster.await(
+                "the end of all transfers",
+                ClusterRest.LIMIT,
+                () -> bank.hasCalls() ? "a call has no reply" : locks(new ClusterRest(bank)));
+        archive.finish();
+        Map<String, Long> balances = settle(bank);
+        bank.requireTotal("the bank", balances);
+        archive.requireWhole(balances);
         if (backup != null) {
             restore(bank, backup);
         }

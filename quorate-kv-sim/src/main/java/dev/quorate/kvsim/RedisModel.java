@@ -93,7 +93,7 @@ final class RedisModel {
                 yield OK;
             }
             case "exists" -> count(old != null);
-case "del" -> count(old != null && keys.remove(key) != null);
+            case "del" -> count(old != null && keys.remove(key) != null);
             case "pexpire" -> {
                 if (old != null) {
                     keys.put(key, new Value(old.items(), after(arguments.getFirst())));

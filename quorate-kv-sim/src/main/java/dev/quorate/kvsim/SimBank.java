@@ -82,6 +82,10 @@ final class SimBank extends SimProgram {
         }
     }
 
+    boolean hasCalls() {
+        return !calls.isEmpty();
+    }
+
     /// Starts a blocking operation on any node, unless one runs.
     void operate(Consumer<StoreProcess> operation) {
         StoreProcess process = anyProcess();
@@ -89,6 +93,7 @@ final class SimBank extends SimProgram {
             return;
         }
         operations++;
+
         process.spawn(() -> {
             try {
                 operation.accept(process);

@@ -25,7 +25,15 @@ class BankScenarioTest {
             }
         }
         System.getLogger("bank seeds").log(System.Logger.Level.INFO, counts.toString());
-        assertThat(counts).containsKeys("calls", "backups", "moments", "restores", "recoveries");
+        assertThat(counts)
+                .containsKeys(
+                        "calls",
+                        "backups",
+                        "moments",
+                        "restores",
+                        "recoveries",
+                        "continued archives",
+                        "whole archives");
     }
 
     private record Counting(BankScenario scenario, Map<String, Integer> counts)

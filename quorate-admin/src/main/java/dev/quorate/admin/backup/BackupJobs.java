@@ -1,14 +1,19 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -21,18 +26,19 @@ import org.slf4j.LoggerFactory;
 public final class BackupJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
 
+    private static final Duration CONFIRMED = Duration.ofSeconds(5);
+
     private final Quorate node;
     private final Function<Throwable, @Nullable String> explanation;
     private final JobCounters counters = new JobCounters();
-    private final Path resumed;
+    private final ClusterDuties duties;
 
     /// Names the directory of the backup that is being written, for the clean-up after a kill.
     private final Path writing;
 
     private BackupProgress last = BackupProgress.NONE;
-    private @Nullable ChangeArchive archive;
 
-    /// Jobs of a running node. Continues to archive if it did so before a restart.
+    /// Jobs of a running node. Takes part in the cluster's archive and schedule of backups.
     ///
     /// @param explanation a sentence about a failure of the file system; null for other failures
     /// @param home the node's directory
@@ -41,7 +47,7 @@ public final class BackupJobs implements AutoCloseable {
             throws IOException {
         this.node = node;
         this.explanation = explanation;
-        resumed = home.resolve("archive");
+
         writing = home.resolve("backup-target");
         if (Files.exists(writing)) {
             Path target = Path.of(Files.readString(writing).strip());
@@ -51,14 +57,37 @@ public final class BackupJobs implements AutoCloseable {
                     .name("quorate-backup-clean-up")
                     .start(() -> UnfinishedBackup.deleteAbandoned(target));
         }
-        if (Files.exists(resumed)) {
-            archive = follow(Path.of(Files.readString(resumed).strip()), false);
+        duties = new ClusterDuties(node, new Scheduled(), home);
+        duties.start();
+    }
+
+    private final class Scheduled implements ClusterDuties.Jobs {
+        @Override
+        public boolean backupIfIdle(Path target) {
+            synchronized (BackupJobs.this) {
+                boolean isIdle = !last.isRunning();
+                if (isIdle) {
+                    BackupSchedule schedule = duties.schedule();
+                    backup(
+                            target,
+                            schedule != null && schedule.directory().equals(target)
+                                    ? schedule.keep()
+                                    : 0);
+                }
+                return isIdle;
+            }
+        }
+
+        @Override
+        public String sentence(Throwable failure, String directory) {
+            return BackupJobs.this.sentence(failure, directory);
         }
     }
 
     /// The running job, or the last one.
     public synchronized BackupProgress progress() {
         BackupProgress job = last.isRunning() ? counters.of(last) : last;
+        ChangeArchive archive = duties.archive();
         return job.with(archive == null ? ArchiveProgress.NONE : archive.progress());
     }
 
@@ -67,10 +96,19 @@ public final class BackupJobs implements AutoCloseable {
     /// @param target a directory for backups, which gets a new one for this
     /// @throws IllegalArgumentException if another job runs
     public void backup(Path target) {
-        start("backup", target, () -> write(target));
+        backup(target, 0);
     }
 
-    private String write(Path target) throws IOException {
+    /// Like [#backup(Path)]; after a success it deletes older backups of this cluster there.
+    ///
+    /// @param keep how many backups remain, with the new one; 0 for all
+    public void backup(Path target, int keep) {
+        start("backup", target, () -> write(target, keep));
+    }
+
+    private String write(Path target, int keep) throws IOException {
+        BackupDirectory.requireTarget(target, node.view().cluster());
+        BackupTargets.probe(target);
         ChangeArchive changes = archiveIn(target);
         try {
             BackupDirectory.write(writing, target + "\n");
@@ -79,100 +117,147 @@ public final class BackupJobs implements AutoCloseable {
             LOG.warn("{} was not written: {}", writing, full.getMessage());
         }
         try {
-            return new BackupWriter(node, counters, changes).write(target);
+            String result = new BackupWriter(node, counters, changes).write(target);
+            noteSuccess();
+            int deleted =
+                    keep == 0 ? 0 : BackupTargets.keepLatest(target, node.view().cluster(), keep);
+            return deleted == 0 ? result : result + " Older backups deleted: " + deleted + ".";
         } finally {
             Files.deleteIfExists(writing);
         }
     }
 
-    private synchronized @Nullable ChangeArchive archiveIn(Path target) {
-        ChangeArchive present = archive;
+    private void noteSuccess() {
+        try {
+            node.settings()
+                    .set(
+                            BackupSchedule.LAST,
+                            Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        } catch (RejectedException | UnknownException unnoted) {
+            LOG.warn("The time of the last backup was not recorded: {}", unnoted.getMessage());
+        }
+    }
+
+    private @Nullable ChangeArchive archiveIn(Path target) {
+        ChangeArchive present = duties.archive();
         return present != null && present.backups().equals(target) ? present : null;
     }
 
-    /// Starts to archive all changes, also after restarts of the node, and to write a backup.
+    /// Makes the cluster repeat backups, in place of an earlier schedule. Any node that has the
+    /// directory takes them.
+    ///
+    /// @param keep as for [#backup(Path, int)]
+    /// @throws IllegalArgumentException if the directory does not suit, or the cluster does not
+    ///   answer
+    public void schedule(Path target, Duration interval, int keep) throws IOException {
+        if (node.version() < ClusterVersion.V4) {
+            throw new IllegalArgumentException(
+                    "A schedule needs cluster version 4: see `quorate upgrade`.");
+        }
+        BackupSchedule schedule = new BackupSchedule(target, interval, Instant.now(), keep);
+        refusing(() -> {
+            requireUsable(target);
+            BackupTargets.probe(target);
+            DirectoryClaim.offer(schedule.claimFile(), schedule.id());
+            node.settings().set(BackupSchedule.SETTING, schedule.setting());
+        });
+    }
+
+    private void requireUsable(Path target) throws IOException {
+        if (!target.isAbsolute() || target.toString().lines().count() != 1) {
+            throw new IllegalArgumentException(
+                    "The directory must be an absolute path, in one line.");
+        }
+        BackupDirectory.requireTarget(target, node.view().cluster());
+    }
+
+    private interface Change {
+        void run() throws IOException;
+    }
+
+    private static void refusing(Change change) throws IOException {
+        try {
+            change.run();
+        } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException refused) {
+            throw new IllegalArgumentException(refused.getMessage(), refused);
+        }
+    }
+
+    /// Starts to archive all changes, and to write a backup. From cluster version 4 on, any node
+    /// that has the directory continues the archive; before, this node does after a restart.
     ///
     /// @param target as for [#backup]
     /// @throws IllegalArgumentException if another job runs, or an archive elsewhere
     /// @throws IOException if the node's directory cannot be written
-    public synchronized void archive(Path target) throws IOException {
-        if (archive != null && archiveIn(target) == null) {
+    public void archive(Path target) throws IOException {
+        archive(target, 0);
+    }
+
+    /// Like [#archive(Path)].
+    ///
+    /// @param keep as for [#backup(Path, int)]
+    public void archive(Path target, int keep) throws IOException {
+        Path present = duties.archiveDirectory();
+        if (present != null && !present.equals(target)) {
             throw new IllegalArgumentException(
-                    "The node archives changes in %s. End that with --stop before."
-                            .formatted(archive.backups()));
+                    "Changes are archived in %s. End that with --stop before.".formatted(present));
         }
-        try {
-            BackupDirectory.requireTarget(target, node.view().cluster());
+        refusing(() -> {
+            requireUsable(target);
             if (!new ClusterExport(node).isStore()) {
                 throw new BackupFailed(
                         "Only the key-value store archives its changes: take backups of this"
                                 + " application without --continuous.");
             }
-        } catch (BackupFailed | WholeState.Failed refused) {
-            throw new IllegalArgumentException(refused.getMessage(), refused);
-        }
-        start("backup", target, () -> archived(target));
-        if (archive == null) {
-            BackupDirectory.write(resumed, target + "\n");
-            archive = follow(target, true);
-        } else {
-            archive.create();
-        }
+        });
+        start("backup", target, () -> archived(target, keep));
     }
 
-    private String archived(Path target) throws IOException {
+    private String archived(Path target, int keep) throws IOException {
+        BackupTargets.probe(target);
+        duties.startArchive(target);
         ChangeArchive changes = archiveIn(target);
         if (changes == null) {
             throw new BackupFailed("the archive of changes could not begin: repeat the command");
         }
         changes.awaitStart();
-        return write(target) + " All later changes are archived.";
+        return write(target, keep) + " All later changes are archived.";
     }
 
-    private ChangeArchive follow(Path target, boolean creates) {
-        return new ChangeArchive(
-                node,
-                target,
-                creates,
-                () -> backupIfIdle(target),
-                failure -> sentence(failure, target.toString()));
-    }
-
-    /// A backup that the archive needs; it asks again if another job runs.
-    private synchronized void backupIfIdle(Path target) {
-        if (!last.isRunning()) {
-            backup(target);
-        }
-    }
-
-    /// Ends the archive of changes. What it has written can be restored.
+    /// Ends the archive of changes and the schedule of backups in a directory. What they have
+    /// written can be restored.
     ///
-    /// @throws IllegalArgumentException if this node does not archive changes there
+    /// @throws IllegalArgumentException if there is neither
     /// @throws IOException if the node's directory cannot be written
     public void stopArchive(Path target) throws IOException {
-        ChangeArchive ending = archiveIn(target);
-        if (ending == null) {
+        if (node.version() >= ClusterVersion.V4) {
+            var _ = node.settings().confirm(CONFIRMED);
+        }
+        BackupSchedule schedule = duties.schedule();
+        boolean isScheduled = schedule != null && schedule.directory().equals(target);
+        boolean isArchived = target.equals(duties.archiveDirectory());
+        if (!isScheduled && !isArchived) {
             throw new IllegalArgumentException(
-                    "This node does not archive changes in %s: name the node that does, with --admin."
-                            .formatted(target));
+                    node.version() < ClusterVersion.V4
+                            ? "This node does not archive changes in %s: name the node that does, with --admin."
+                                    .formatted(target)
+                            : "The cluster does not archive changes in %s, and has no schedule of backups there."
+                                    .formatted(target));
         }
-        Files.deleteIfExists(resumed);
-        ending.close();
-        synchronized (this) {
-            archive = null;
-        }
+        refusing(() -> {
+            if (isScheduled) {
+                node.settings().set(BackupSchedule.SETTING, "");
+            }
+            if (isArchived) {
+                duties.stopArchive();
+            }
+        });
     }
 
-    /// Ends the archive until the next start of the node.
+    /// Leaves the archive and the schedule to other nodes, or to the next start of this one.
     @Override
     public void close() {
-        ChangeArchive ending;
-        synchronized (this) {
-            ending = archive;
-        }
-        if (ending != null) {
-            ending.close();
-        }
+        duties.close();
     }
 
     /// Starts to load a backup into this cluster, which must have no keys.
@@ -302,7 +387,7 @@ public final class BackupJobs implements AutoCloseable {
         String sentence;
         try {
             sentence = work.run();
-        } catch (BackupFailed | WholeState.Failed expected) {
+        } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException expected) {
             state = "failed";
             sentence = String.valueOf(expected.getMessage());
             LOG.warn("The {} has failed: {}", progress().kind(), sentence);

@@ -51,7 +51,7 @@ final class BackupWriter {
     ///
     /// @return a sentence with the result
     String write(Path parent) throws IOException {
-        BackupDirectory.requireTarget(parent, node.view().cluster());
+
         UnfinishedBackup.deleteAbandoned(parent);
         List<BackupDirectory> others = BackupDirectory.in(parent);
         Map<String, Path> earlier = others.isEmpty() ? Map.of() : others.getLast().filesBySum();

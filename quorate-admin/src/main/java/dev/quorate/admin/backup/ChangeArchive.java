@@ -1,12 +1,19 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeFollower;
+import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.coordination.Subscription;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -26,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes all changes beside the backups of a directory, until it is closed. When changes were
-/// lost, it begins a new sequence of files and has a new backup taken. Thread-safe.
+/// lost, it begins a new sequence of files and has a new backup taken. For an archive of the
+/// cluster every node has one, and that with the [DirectoryClaim] writes. Thread-safe.
 final class ChangeArchive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeArchive.class);
     private static final long ROUND_MILLIS = 1_000;
@@ -36,6 +45,10 @@ final class ChangeArchive implements AutoCloseable {
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
     private static final Duration START_MAX = Duration.ofSeconds(30);
     private static final long CLOSE_SECONDS_MAX = 3;
+
+    /// How long to wait for a replica that has changes, and how long a writer without any round
+    /// keeps its claim.
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     /// After a start the node compares its clock with others. Until then it may be wrong, and so
     /// would be the times in the archive.
@@ -52,6 +65,7 @@ final class ChangeArchive implements AutoCloseable {
 
     private final Quorate node;
     private final Path backups;
+    private final String id;
     private final Runnable backup;
     private final Function<Exception, String> explanation;
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -66,6 +80,9 @@ final class ChangeArchive implements AutoCloseable {
     private Instant restorable = Instant.now();
 
     private boolean isRestorable;
+
+    /// Whether this node is the last one that has written, as far as it knows.
+    private boolean isWriter;
 
     /// Latest backup that the present sequence follows; null for none.
     private @Nullable Latest latest;
@@ -82,18 +99,22 @@ final class ChangeArchive implements AutoCloseable {
 
     /// Begins to archive.
     ///
+    /// @param id of the cluster's archive; empty for one of this node, before cluster version 4
     /// @param creates whether to create the directory, if it does not exist
     /// @param backup begins to take a backup, unless another job runs
     /// @param explanation a sentence about an unexpected failure
     ChangeArchive(
             Quorate node,
             Path backups,
+            String id,
             boolean creates,
             Runnable backup,
             Function<Exception, String> explanation) {
         this.node = node;
         this.backups = backups;
+        this.id = id;
         this.creates = creates;
+        isWriter = creates || id.isEmpty();
         this.backup = backup;
         this.explanation = explanation;
         Thread.ofVirtual().name("quorate-archive").start(this::run);
@@ -101,6 +122,15 @@ final class ChangeArchive implements AutoCloseable {
 
     Path backups() {
         return backups;
+    }
+
+    String id() {
+        return id;
+    }
+
+    /// The file that names the archive of a directory.
+    static Path claimFile(Path backups) {
+        return ChangePosition.directory(backups).resolve("writer");
     }
 
     /// Creates the directory again, if it does not exist any more.
@@ -113,8 +143,13 @@ final class ChangeArchive implements AutoCloseable {
     }
 
     /// A position before everything that is written from now on; null while there is none.
-    synchronized @Nullable ChangePosition position() {
-        return position;
+    synchronized @Nullable ChangePosition position() throws IOException {
+        if (isWriter || id.isEmpty()) {
+            return position;
+        }
+        // another node's, which is older than need be
+        List<String> notes = DirectoryClaim.notes(claimFile(backups), id);
+        return notes.size() == 3 ? ChangePosition.of(notes.getLast()) : null;
     }
 
     /// Waits until changes are recorded.
@@ -123,7 +158,7 @@ final class ChangeArchive implements AutoCloseable {
     synchronized void awaitStart() throws IOException {
         long endNanos = System.nanoTime() + START_MAX.toNanos();
         try {
-            while (position == null) {
+            while (position() == null) {
                 if (System.nanoTime() - endNanos >= 0) {
                     throw new BackupFailed(
                             "the archive of changes has not begun yet, and will try again: "
@@ -151,6 +186,9 @@ final class ChangeArchive implements AutoCloseable {
     }
 
     synchronized ArchiveProgress progress() {
+        if (!isWriter) {
+            return ArchiveProgress.NONE;
+        }
         return new ArchiveProgress(
                 backups.toString(),
                 isRestorable ? restorable.truncatedTo(ChronoUnit.MILLIS).toString() : "",
@@ -169,7 +207,8 @@ final class ChangeArchive implements AutoCloseable {
             closing.await(waitMillis, TimeUnit.MILLISECONDS);
             while (closing.getCount() > 0) {
                 try {
-                    follow();
+                    write();
+                    retryMillis = ROUND_MILLIS;
                 } catch (BackupFailed | ChangesMissed | WholeState.Failed expected) {
                     problem(String.valueOf(expected.getMessage()), null);
                 } catch (IOException | RuntimeException again) {
@@ -188,7 +227,7 @@ final class ChangeArchive implements AutoCloseable {
 
     private synchronized void problem(String sentence, @Nullable Exception cause) {
         if (!sentence.equals(problem)) {
-            LOG.warn("The archive of changes in {} begins again: {}", backups, sentence, cause);
+            LOG.warn("The archive of changes in {} is interrupted: {}", backups, sentence, cause);
         }
         problem = sentence;
     }
@@ -199,33 +238,138 @@ final class ChangeArchive implements AutoCloseable {
         bytes = 0;
     }
 
-    /// Writes one sequence.
-    private void follow() throws IOException, InterruptedException {
+    /// Writes until the archive is closed, changes are lost, or another node should try.
+    private void write() throws IOException, InterruptedException {
+        if (id.isEmpty()) {
+            BackupDirectory.requireTarget(backups, node.view().cluster());
+            ChangeFollower follower = new ChangeFollower(new ClusterExport(node), BYTES_MAX);
+            try (ChangeWriter out = new ChangeWriter(backups, creates())) {
+                follow(follower, out, _ -> {});
+            } finally {
+                follower.end();
+            }
+            return;
+        }
+        try (DirectoryClaim claim = claim()) {
+            if (claim != null) {
+                writeForCluster(claim);
+            }
+        }
+    }
+
+    private @Nullable DirectoryClaim claim() throws IOException {
+        if (creates()) {
+            ChangeWriter.createDirectory(backups);
+        }
+        if (isWriter()) {
+            if (!Files.isDirectory(ChangePosition.directory(backups))) {
+                throw ChangeWriter.missing(backups);
+            }
+            DirectoryClaim.offer(claimFile(backups), id);
+        }
+        DirectoryClaim claim = DirectoryClaim.take(claimFile(backups), id);
+        synchronized (this) {
+            isWriter = claim != null;
+            creates = false;
+            notifyAll();
+        }
+        return claim;
+    }
+
+    private synchronized boolean isWriter() {
+        return isWriter || creates;
+    }
+
+    private void writeForCluster(DirectoryClaim claim) throws IOException, InterruptedException {
         BackupDirectory.requireTarget(backups, node.view().cluster());
-        ChangeFollower follower = new ChangeFollower(new ClusterExport(node), BYTES_MAX);
+        String lineage = ArchiveSettings.lineage(node.wholeState().confirmed());
+        String lineageHash = Long.toHexString(Hash64.of(Bytes.utf8(lineage)));
+        List<String> notes = DirectoryClaim.notes(claimFile(backups), id);
+        ChangeWriter.Resumed resumed =
+                notes.size() >= 2 && notes.get(1).equals(lineageHash)
+                        ? ChangeWriter.resume(backups, notes.getFirst())
+                        : null;
+        try (ChangeWriter out =
+                resumed == null
+                        ? new ChangeWriter(backups, /* creates= */ false)
+                        : resumed.writer()) {
+            if (resumed == null) {
+                claim.note(out.position().sequence(), lineageHash);
+            } else {
+                resume(out, resumed.untilMicros());
+            }
+            follow(
+                    new ReplicaFollower(
+                            new ClusterExport(node),
+                            node.view().self(),
+                            new ReplicaFollower.Bounds(BYTES_MAX, PATIENCE),
+                            lineage,
+                            resumed == null ? 0 : resumed.untilMicros()),
+                    out,
+                    start -> claim.note(start.sequence(), lineageHash, start.toString()));
+        } catch (ChangesMissed missed) {
+            if (DirectoryClaim.isOffered(claimFile(backups), id)) {
+                claim.note();
+            }
+            throw missed;
+        }
+    }
+
+    private void resume(ChangeWriter out, long untilMicros) throws IOException {
+        LOG.info("The archive of changes in {} continues on this node", backups);
+        // changes of users while no node wrote count from now on
+        out.writeUsers(
+                new ChangeReader.UsersChange(
+                        node.wholeState().nowMicros(), SavedUsers.of(node.settings().all().now())));
+        Latest found = latestOf(out.position());
+        synchronized (this) {
+            latest = found;
+            isRestorable = found != null;
+            restorable = Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);
+        }
+    }
+
+    /// The latest backup that the sequence of a position follows, whichever node wrote it.
+    private @Nullable Latest latestOf(@Nullable ChangePosition any) throws IOException {
+        for (BackupDirectory one : BackupDirectory.in(backups).reversed()) {
+            BackupDirectory.Content content = one.describedIfIntact();
+            ChangePosition start = content == null ? null : ChangePosition.of(content.changes());
+            if (content != null
+                    && start != null
+                    && any != null
+                    && start.sequence().equals(any.sequence())) {
+                return new Latest(
+                        one.path(), Instant.EPOCH.plus(content.stampMicros(), ChronoUnit.MICROS));
+            }
+        }
+        return null;
+    }
+
+    /// Tells other nodes a position at which their backups can begin.
+    private interface Announcer {
+        void announce(ChangePosition start) throws IOException;
+    }
+
+    private void follow(ChangeSource source, ChangeWriter out, Announcer others)
+            throws IOException, InterruptedException {
         BlockingDeque<ChangeReader.UsersChange> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
-        try (Subscription _ = followUsers(users);
-                ChangeWriter out = new ChangeWriter(backups, creates())) {
+        long roundNanos = System.nanoTime();
+        int announcedFile = -1;
+        try (Subscription _ = followUsers(users)) {
             do {
-                String late = "";
+                String late;
                 try {
-                    ChangeFollower.Round round = follower.round();
-                    for (var change = users.poll(); change != null; change = users.poll()) {
-                        out.writeUsers(change);
-                    }
-                    out.write(round.changes(), round.untilMicros());
-                    if (round.mayPrecedeBackup()) {
-                        written(out, round.untilMicros());
-                    }
-                    if (node.wholeState().nowMicros() - round.untilMicros() > LAG_MICROS_MAX) {
-                        late =
-                                "a group accepts no writes, or a transaction holds its locks: see"
-                                        + " `quorate health` and `quorate transactions`";
-                    }
-                    if (round.isLast()) {
-                        throw new ChangesMissed("clients write more than can be archived");
+                    late = store(source.round(), users, out);
+                    roundNanos = System.nanoTime();
+                    ChangePosition start = position();
+                    if (start != null && start.file() > announcedFile) {
+                        others.announce(start);
+                        announcedFile = start.file();
                     }
                 } catch (WholeState.Failed noAnswer) {
+                    if (!id.isEmpty() && System.nanoTime() - roundNanos > PATIENCE.toNanos()) {
+                        throw noAnswer; // another node may reach the groups
+                    }
                     late = String.valueOf(noAnswer.getMessage());
                 }
                 synchronized (this) {
@@ -235,9 +379,37 @@ final class ChangeArchive implements AutoCloseable {
                     backup.run();
                 }
             } while (!closing.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
-        } finally {
-            follower.end();
         }
+    }
+
+    /// @return why the archive lags; empty if it does not
+    private String store(
+            ChangeSource.Round round, Queue<ChangeReader.UsersChange> users, ChangeWriter out)
+            throws IOException {
+        for (var change = users.poll(); change != null; change = users.poll()) {
+            out.writeUsers(change);
+        }
+        out.write(round.changes(), round.untilMicros());
+        if (round.mayPrecedeBackup()) {
+            written(out, round.untilMicros());
+        }
+        if (round.isLast()) {
+            throw new ChangesMissed("clients write more than can be archived");
+        }
+        String drained = ArchiveSettings.read(round.drained());
+        if (!drained.isEmpty() && !drained.equals(node.settings().get(ArchiveSettings.READ))) {
+            try {
+                node.settings()
+                        .within(Duration.ofMillis(ROUND_MILLIS))
+                        .set(ArchiveSettings.READ, drained);
+            } catch (RejectedException | UnknownException _) {
+                // the next round repeats it
+            }
+        }
+        return node.wholeState().nowMicros() - round.untilMicros() > LAG_MICROS_MAX
+                ? "a group accepts no writes, or a transaction holds its locks: see `quorate"
+                        + " health` and `quorate transactions`"
+                : "";
     }
 
     private Subscription followUsers(BlockingDeque<ChangeReader.UsersChange> changes) {
@@ -267,12 +439,12 @@ final class ChangeArchive implements AutoCloseable {
         notifyAll();
     }
 
-    private synchronized boolean isBackupDue() {
+    private synchronized boolean isBackupDue() throws IOException {
         Instant now = Instant.now();
         Latest last = latest;
-        if (last != null && !Files.exists(last.backup())) {
-            last = null; // it was deleted
-            latest = null;
+        if (last == null || !Files.exists(last.backup())) {
+            last = latestOf(position); // it was deleted, or another node has taken one
+            latest = last;
         }
         boolean isDue =
                 position != null

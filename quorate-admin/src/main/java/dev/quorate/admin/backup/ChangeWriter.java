@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Writes changes to a new sequence of files, as `docs/formats/changes.md` describes. One thread
 /// owns it.
@@ -43,11 +44,30 @@ final class ChangeWriter implements AutoCloseable {
         Path directory = ChangePosition.directory(backups);
         if (!Files.isDirectory(directory)) {
             if (!creates) {
-                throw new BackupFailed(
-                        directory
-                                + " does not exist any more: mount its disk, or repeat `quorate"
-                                + " backup --continuous`");
+                throw missing(backups);
             }
+            createDirectory(backups);
+        }
+        Instant time = Instant.now();
+        while (Files.exists(
+                new ChangePosition(BackupWriter.NAME.format(time), 0, 0).path(backups))) {
+            time = time.plusSeconds(1);
+        }
+        position = new ChangePosition(BackupWriter.NAME.format(time), 0, 0);
+        file = create(position, 0);
+    }
+
+    static BackupFailed missing(Path backups) {
+        return new BackupFailed(
+                ChangePosition.directory(backups)
+                        + " does not exist any more: mount its disk, or repeat `quorate backup"
+                        + " --continuous`");
+    }
+
+    /// Creates the directory for changes, unless it exists.
+    static void createDirectory(Path backups) throws IOException {
+        Path directory = ChangePosition.directory(backups);
+        if (!Files.isDirectory(directory)) {
             Files.createDirectories(backups);
             // only its owner may read all values
             Files.createDirectory(
@@ -56,8 +76,53 @@ final class ChangeWriter implements AutoCloseable {
                             PosixFilePermissions.fromString("rwx------")));
             BackupDirectory.force(backups);
         }
-        position = new ChangePosition(BackupWriter.NAME.format(Instant.now()), 0, 0);
-        file = create(position, 0);
+    }
+
+    private ChangeWriter(Path backups, ChangePosition end) throws IOException {
+        this.backups = backups;
+        position = end;
+        file = FileChannel.open(end.path(backups), StandardOpenOption.WRITE);
+        try {
+            file.truncate(end.offset()).position(end.offset());
+        } catch (IOException failed) {
+            file.close();
+            throw failed;
+        }
+    }
+
+    /// A writer that continues a sequence, and the time up to which that has all changes.
+    record Resumed(ChangeWriter writer, long untilMicros) {}
+
+    /// Continues a sequence after its last complete round; what follows that is removed.
+    ///
+    /// @return null if it has no round, or is damaged
+    static @Nullable Resumed resume(Path backups, String sequence) throws IOException {
+        List<ChangePosition> files =
+                BackupDirectory.list(ChangePosition.directory(backups)).stream()
+                        .map(ChangePosition::ofFile)
+                        .filter(start -> start != null && start.sequence().equals(sequence))
+                        .toList();
+        // a file gets its successor only at the start of a round
+        for (ChangePosition start : files.reversed().stream().limit(2).toList()) {
+            ChangePosition end = null;
+            long untilMicros = 0;
+            try (ChangeReader in = new ChangeReader(backups, start)) {
+                for (var frame = in.next(); frame != null; frame = in.next()) {
+                    if (frame.untilMicros() > 0) {
+                        end = in.position();
+                        untilMicros = frame.untilMicros();
+                    }
+                }
+                if (in.damage() != null) {
+                    return null;
+                }
+            }
+            if (end != null) {
+                Files.deleteIfExists(end.nextFile().path(backups));
+                return new Resumed(new ChangeWriter(backups, end), untilMicros);
+            }
+        }
+        return null;
     }
 
     /// @param before size of the previous file of the sequence: shows later whether that is whole

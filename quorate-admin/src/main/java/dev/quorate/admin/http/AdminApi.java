@@ -273,7 +273,7 @@ public final class AdminApi {
                     OPERATOR,
                     BackupTarget.class,
                     Done.class,
-                    "Ends the archive of changes");
+                    "Ends the archive of changes and the schedule of backups");
     public static final AdminRoute<NoFields, Done> BACKUP_CANCEL =
             post(
                     "/v1/backups/cancel",

@@ -1,6 +1,7 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.node.config.Settings;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
@@ -8,6 +9,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -95,7 +97,31 @@ public final class AdminRequests {
     /// Body of [AdminApi#BACKUP_TAKE], [AdminApi#ARCHIVE_START], [AdminApi#ARCHIVE_STOP].
     public record BackupTarget(
             @Doc(value = "absolute path; for a backup, a new or empty directory", required = true)
-                    @Nullable String directory) {
+                    @Nullable String directory,
+            @Doc("How many backups remain in the directory after a successful one; all if absent.")
+                    @Nullable Integer keep,
+            @Doc("A duration such as `6h`: the cluster repeats the backup at this interval.")
+                    @Nullable String every) {
+        /// A target without retention or schedule.
+        public BackupTarget(@Nullable String directory) {
+            this(directory, null, null);
+        }
+
+        int kept() throws IOException {
+            if (keep != null && keep < 1) {
+                throw new IOException("\"keep\" must be at least 1.");
+            }
+            return keep == null ? 0 : keep;
+        }
+
+        @Nullable Duration interval() throws IOException {
+            Duration interval = every == null ? null : Settings.parseDuration(every);
+            if (interval != null && interval.toSeconds() < 1) {
+                throw new IOException("\"every\" must be at least a second.");
+            }
+            return interval;
+        }
+
         Path path() throws IOException {
             if (directory == null || directory.isBlank()) {
                 throw new IOException("\"directory\" is missing.");

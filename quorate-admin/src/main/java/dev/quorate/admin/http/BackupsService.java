@@ -2,12 +2,14 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// Backups over HTTP. They are written and read by the node, on its own machine.
 public final class BackupsService implements HttpService {
@@ -20,9 +22,8 @@ public final class BackupsService implements HttpService {
     @Override
     public void routing(HttpRules rules) {
         AdminApi.BACKUPS.serve(rules, () -> jobs.progress());
-        AdminApi.BACKUP_TAKE.serve(rules, (_, body) -> start(body.path(), jobs::backup, "backup"));
-        AdminApi.ARCHIVE_START.serve(
-                rules, (_, body) -> start(body.path(), jobs::archive, "backup"));
+        AdminApi.BACKUP_TAKE.serve(rules, (_, body) -> take(body, jobs::backup));
+        AdminApi.ARCHIVE_START.serve(rules, (_, body) -> take(body, jobs::archive));
         AdminApi.ARCHIVE_STOP.serve(rules, (_, body) -> stop(body.path()));
         AdminApi.BACKUP_CANCEL.serve(rules, (_, _) -> cancelBackup());
         AdminApi.RESTORE.serve(rules, (_, body) -> restore(body));
@@ -31,6 +32,19 @@ public final class BackupsService implements HttpService {
 
     private interface Job {
         void start(Path directory) throws IOException;
+    }
+
+    private interface Backup {
+        void start(Path directory, int keep) throws IOException;
+    }
+
+    private Done take(BackupTarget body, Backup backup) throws IOException {
+        int keep = body.kept();
+        Duration interval = body.interval();
+        if (interval != null) {
+            jobs.schedule(body.path(), interval, keep);
+        }
+        return start(body.path(), directory -> backup.start(directory, keep), "backup");
     }
 
     private Done restore(RestoreSource body) throws IOException {
@@ -53,7 +67,10 @@ public final class BackupsService implements HttpService {
     private Done stop(Path directory) throws IOException {
 
         jobs.stopArchive(directory);
-        return new Done("Changes are not archived any more: " + directory + ".");
+        return new Done(
+                "Changes are not archived any more, and no backups are scheduled: "
+                        + directory
+                        + ".");
     }
 
     private static Done start(Path directory, Job job, String kind) throws IOException {

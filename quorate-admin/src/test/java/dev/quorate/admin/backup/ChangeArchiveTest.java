@@ -17,9 +17,11 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.backup.ChangeFollower;
+import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -69,12 +71,18 @@ class ChangeArchiveTest {
                 set(node, KEY, "earlier");
                 first = set(node, KEY, "first");
                 node.settings().set("redis.user.app", "second");
-                set(node, OTHER, "value");
-                second = set(node, KEY, "second");
-                delete(node, KEY);
+                awaitRestorable(jobs, Instant.now());
+            }
+            // no node writes the archive meanwhile
+            set(node, OTHER, "value");
+            second = set(node, KEY, "second");
+            delete(node, KEY);
+            try (BackupJobs jobs = new BackupJobs(node, _ -> null, home)) {
                 awaitRestorable(jobs, Instant.now());
             }
             node.settings().set("redis.user.app", "third");
+            // as if all replicas had restarted
+            new ClusterExport(node).endRecordings();
             gap = set(node, OTHER, "unrecorded");
             try (BackupJobs jobs = new BackupJobs(node, _ -> null, home)) {
                 awaitRestorable(jobs, Instant.now());
@@ -93,7 +101,7 @@ class ChangeArchiveTest {
         assertThat(BackupDirectory.in(backups)).hasSize(2);
         // a node that was killed has left an incomplete frame
         try (var files = Files.list(backups.resolve("changes"))) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(one -> ChangePosition.ofFile(one) != null).toList()) {
                 Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.APPEND);
             }
         }
@@ -243,30 +251,43 @@ class ChangeArchiveTest {
     }
 
     @Test
-    void ofTooManyChangesTheFirstOnesAreArchived() throws Exception {
+    void changesThatNoReplicaHasRoomForAreMissed() throws Exception {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
-            ChangeFollower follower = new ChangeFollower(new ClusterExport(node), 100_000);
-            Instant moment = set(node, KEY, "value");
+            ReplicaFollower follower =
+                    new ReplicaFollower(
+                            new ClusterExport(node),
+                            node.view().self(),
+                            new ReplicaFollower.Bounds(100_000, Duration.ZERO),
+                            ArchiveSettings.lineage(node.wholeState().view()),
+                            0);
+            assertThat(follower.round().changes()).isEmpty();
+            set(node, KEY, "x".repeat(40_000));
+            assertThat(follower.round().changes()).hasSize(1);
             for (int i = 0; i < 3; i++) {
                 set(node, OTHER, "x".repeat(40_000));
             }
-            List<RowChange> changes = new ArrayList<>();
-            ChangeFollower.Round[] last = {follower.round()};
-            changes.addAll(last[0].changes());
-            await("the time of the lost change has passed")
-                    .atMost(LIMIT)
-                    .until(() -> {
-                        last[0] = follower.round();
-                        changes.addAll(last[0].changes());
-                        return last[0].isLast();
-                    });
-            assertThat(changes).hasSize(3);
-            assertThat(last[0].untilMicros())
-                    .isGreaterThan(ChronoUnit.MICROS.between(Instant.EPOCH, moment))
-                    .isGreaterThanOrEqualTo(changes.getLast().micros());
-            follower.end();
+            assertThatThrownBy(follower::round).isInstanceOf(ChangesMissed.class);
         }
+    }
+
+    @Test
+    void aScheduleRepeatsBackupsAndKeepsTheLatest() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
+            jobs.schedule(backups, Duration.ofSeconds(1), 2);
+            await("the first backup is deleted")
+                    .atMost(LIMIT)
+                    .until(() -> jobs.progress().sentence().contains("Older backups deleted: 1"));
+            jobs.stopArchive(backups);
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            assertThat(node.settings().get(BackupSchedule.LAST)).isNotEmpty();
+            assertThat(node.settings().get(BackupSchedule.SETTING)).isEmpty();
+        }
+        assertThat(BackupDirectory.in(backups)).hasSize(2);
+        assertThat(BackupReport.of(backups, new RestorePoint.LastBackup()).problems()).isEmpty();
     }
 
     /// The value of a string's row, which is a number.

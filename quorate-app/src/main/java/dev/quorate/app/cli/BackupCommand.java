@@ -14,8 +14,10 @@ import dev.quorate.app.output.ProgressBar.Progress;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,7 +55,24 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--continuous", description = "Also archives all later changes, until --stop.")
     private boolean isContinuous;
 
-    @Option(names = "--stop", description = "Ends the archive of changes; takes no backup.")
+    @Option(
+            names = "--every",
+            paramLabel = "DURATION",
+            description =
+                    "Makes the cluster repeat the backup at this interval, such as 6h or 1d, until"
+                            + " --stop.")
+    private @Nullable Duration every;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description =
+                    "After each successful backup, deletes all but the latest N in DIRECTORY.")
+    private @Nullable Integer keep;
+
+    @Option(
+            names = "--stop",
+            description = "Ends the archive of changes and the schedule; takes no backup.")
     private boolean stops;
 
     @Override
@@ -63,7 +82,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
         requireDirectory(spec);
         String path = absolute(target);
-        BackupTarget body = new BackupTarget(path);
+        BackupTarget body = new BackupTarget(path, keep, every == null ? null : every.toString());
         if (stops) {
 
             Done done =

@@ -1,5 +1,6 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvQuery;
@@ -55,7 +56,9 @@ public final class DataRequests {
     /// Lowest cluster version in which a write may be logged, or [WriteCodec#UNKNOWN] if this build
     /// lacks its encoding or one of its commands.
     public static int versionOf(Bytes write) {
-        return CommandCatalog.STORE.versionOf(write);
+        return ArchiveTick.in(write) == null
+                ? CommandCatalog.STORE.versionOf(write)
+                : ClusterVersion.V4;
     }
 
     /// Translates a request whose number of arguments is valid.

@@ -6,7 +6,9 @@ import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RecordedQuery;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -78,6 +80,10 @@ public final class KvStateMachine implements TransactionalStateMachine {
     private long preparedIndex;
 
     private long preparedWrite;
+
+    /// Whether a piece of a move has asked for a recording.
+    private boolean isArrivalArchived;
+
     private List<Bytes> interrupted = List.of();
 
     /// Opens the group's keys.
@@ -150,9 +156,15 @@ public final class KvStateMachine implements TransactionalStateMachine {
         try {
             for (Command command : commands.subList(done, commands.size())) {
                 results.add(apply(command));
-                if (keys.work().isFull() || keys.isPartlyWritten() || export.recording() != null) {
+                ArchiveTick tick = ArchiveTick.in(command.command());
+                boolean isRecorded =
+                        tick != null || isArrivalArchived || export.recording() != null;
+                if (keys.work().isFull() || keys.isPartlyWritten() || isRecorded) {
                     keys.write();
                     changes.written(keys.status().index());
+                }
+                if (isRecorded) {
+                    record(tick);
                 }
                 bytes += results.getLast().length();
                 if (bytes >= resultBytesMax) {
@@ -173,6 +185,20 @@ public final class KvStateMachine implements TransactionalStateMachine {
         }
         interrupted = List.of();
         return results;
+    }
+
+    /// Begins, trims or ends the recording after an entry that is written.
+    private void record(@Nullable ArchiveTick tick) {
+        if (tick != null) {
+            export.tick(tick, keys);
+        } else if (isArrivalArchived) {
+            export.recordArrival(keys);
+        }
+        isArrivalArchived = false;
+        ChangeRecording recording = export.recording();
+        if (recording != null) {
+            recording.applied(keys);
+        }
     }
 
     private Bytes apply(Command command) {
@@ -206,8 +232,14 @@ public final class KvStateMachine implements TransactionalStateMachine {
             }
             transact(step, command);
         } else if (ShardRows.isCommand(command.command())) {
-            result = ShardRows.execute(command.command(), keys, changes, sweepMax);
-        } else if (!command.command().isEmpty()) {
+            result =
+                    ShardRows.execute(
+                            command.command(),
+                            keys,
+                            changes,
+                            sweepMax,
+                            () -> isArrivalArchived = true);
+        } else if (!command.command().isEmpty() && ArchiveTick.in(command.command()) == null) {
             Reply reply = execute(command);
             result =
                     changes.hasPublished() && keys.semantics().version() >= ClusterVersion.V4
@@ -294,6 +326,11 @@ public final class KvStateMachine implements TransactionalStateMachine {
                         keys,
                         context.nowMicros());
             }
+            RecordedQuery recorded = RecordedQuery.in(query);
+            if (recorded != null) {
+                engine.requireKept(keys.lastWrite());
+                return export.answer(recorded, keys).encode();
+            }
             RowQuery rows = RowQuery.of(query);
             if (rows != null) {
                 Bytes found = RowReplies.answer(rows, engine, keys, logMicros);
@@ -376,7 +413,8 @@ public final class KvStateMachine implements TransactionalStateMachine {
 
     @Override
     public Copy copy(VShardId vshard) {
-        return new KeyCopy(vshard, engine, generations.current(), keys, changes);
+        return new KeyCopy(
+                vshard, engine, generations.current(), keys, changes, export::isArchived);
     }
 
     @Override

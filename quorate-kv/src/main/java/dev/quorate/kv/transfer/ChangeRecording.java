@@ -5,6 +5,7 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RecordedQuery;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RowObserver;
@@ -69,6 +70,111 @@ public final class ChangeRecording implements RowObserver {
 
     /// Log time from which on changes are missing, because there was no room.
     private long missedMicros = Long.MAX_VALUE;
+
+    // For a recording that the log has begun: its first time, the time after which it lacks no
+    // change,
+    // and whether the group had received no vShard before.
+    private long begunMicros;
+    private long completeAfterMicros = Long.MAX_VALUE;
+    private boolean isFromFirstMove;
+
+    /// Creates a recording that every replica keeps. When its memory is full, it drops its oldest
+    /// rows.
+    static ChangeRecording ofLog(long bytesMax, AtomicLong total, Keyspace keys) {
+        List<Remembered> kept = keys.remembered();
+        ChangeRecording recording =
+                new ChangeRecording(keys.status().index(), bytesMax, total, kept);
+        recording.begunMicros = keys.status().stampMicros();
+        recording.isFromFirstMove =
+                kept.stream()
+                        .map(Remembered::name)
+                        .filter(ShardRow::isOne)
+                        .map(ShardRow::of)
+                        .noneMatch(ChangeRecording::showsOwnership);
+        recording.applied(keys);
+        return recording;
+    }
+
+    private static boolean showsOwnership(ShardRow row) {
+        return switch (row.state()) {
+            case OWNED, FROZEN, AWAY -> true;
+            case RECEIVING, PAUSED, UNCHANGED -> false;
+        };
+    }
+
+    /// Whether it is from [#ofLog].
+    boolean isOfLog() {
+        return begunMicros > 0;
+    }
+
+    /// An entry was applied and written. The recording is complete once the transactions have ended
+    /// that may have written rows ahead before it began.
+    public void applied(Keyspace keys) {
+        if (isOfLog()
+                && completeAfterMicros == Long.MAX_VALUE
+                && keys.locks().oldestMicros() > begunMicros) {
+            completeAfterMicros = keys.status().stampMicros();
+        }
+    }
+
+    /// Drops the first rows, as far as they are archived.
+    void dropUntil(long archivedMicros) {
+        while (!rows.isEmpty() && rows.getFirst().micros() <= archivedMicros) {
+            dropFirst();
+        }
+    }
+
+    private void dropFirst() {
+        RowChange dropped = rows.remove();
+        add(-ROW_BYTES - dropped.bytes());
+        first++;
+        isFromFirstMove = false;
+        if (completeAfterMicros < Long.MAX_VALUE) {
+            completeAfterMicros = Math.max(completeAfterMicros, dropped.micros());
+        }
+    }
+
+    private void makeRoom() {
+        while (!rows.isEmpty() && total.get() > bytesMax) {
+            dropFirst();
+        }
+        if (bytes > bytesMax) {
+            clear(); // rows that were written ahead
+            writing = null;
+            begunMicros = stampMicros;
+            completeAfterMicros = Long.MAX_VALUE;
+            isFromFirstMove = false;
+        }
+    }
+
+    /// The rows after a time, in the order in which they were written.
+    RecordedQuery.Page read(RecordedQuery query, Keyspace keys) {
+        long from = query.recording() == number ? query.from() : 0;
+        BytesWriter out = new BytesWriter();
+        long next = first;
+        for (RowChange change : rows) {
+            if (out.length() >= query.bytesMax()) {
+                break;
+            }
+            if (next >= from && change.micros() > query.afterMicros()) {
+                change.write(out);
+            }
+            next++;
+        }
+        return new RecordedQuery.Page(
+                number,
+                completeAfterMicros,
+                isFromFirstMove,
+                Math.max(next, from),
+                first + rows.size(),
+                out.finish(),
+                keys.status().stampMicros(),
+                closedMicros(keys));
+    }
+
+    private static long closedMicros(Keyspace keys) {
+        return Math.min(keys.status().stampMicros(), keys.locks().oldestMicros() - 1);
+    }
 
     /// @param bytesMax memory of all recordings; this one ends if it would need more
     /// @param total memory that they have now
@@ -146,7 +252,10 @@ public final class ChangeRecording implements RowObserver {
             writing.into().add(change.at(writing.micros()));
         }
         entryRows += rows.size() - before;
-        if (add(ROW_BYTES + change.bytes()) > bytesMax) {
+        boolean isFull = add(ROW_BYTES + change.bytes()) > bytesMax;
+        if (isFull && isOfLog()) {
+            makeRoom();
+        } else if (isFull) {
             // the entry is missing as a whole, and so is each transaction that holds a lock now
             missedMicros = openMicros;
             for (; entryRows > 0; entryRows--) {
@@ -162,6 +271,7 @@ public final class ChangeRecording implements RowObserver {
 
     /// Drops all rows.
     void clear() {
+        first += rows.size();
         rows.clear();
         ahead.clear();
         add(-bytes);
@@ -188,7 +298,7 @@ public final class ChangeRecording implements RowObserver {
             next++;
         }
         long appliedMicros = keys.status().stampMicros();
-        long closedMicros = Math.min(appliedMicros, keys.locks().oldestMicros() - 1);
+
         return new ExportRequest.Changes(
                 true,
                 hasReceived,
@@ -197,6 +307,6 @@ public final class ChangeRecording implements RowObserver {
                 first + rows.size(),
                 out.finish(),
                 appliedMicros,
-                closedMicros);
+                closedMicros(keys));
     }
 }

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the rows of a vShard to another group: first all in order, then those that were written
@@ -29,6 +30,10 @@ public final class KeyCopy implements Copy, RowObserver {
 
     /// In place of the name of a row: the value has changes for watches.
     private static final Bytes CHANGES = Bytes.EMPTY;
+
+    /// At the start of a piece, in the form of a removed row without a name: the target must record
+    /// changes for the archive.
+    private static final Bytes ARCHIVED = new BytesWriter().bytes(Bytes.EMPTY).u8(0).finish();
 
     /// Memory for the names of changed rows; beyond it they are sent first, and writers are paused.
     private static final long CHANGED_BYTES_MAX = 8 << 20;
@@ -44,6 +49,8 @@ public final class KeyCopy implements Copy, RowObserver {
     private final Rows rows;
     private final Keyspace keys;
     private final KeyChanges history;
+    private final BooleanSupplier isArchived;
+    private boolean hasToldOfArchive;
     private KeyHistory.@Nullable Export export;
     private final Set<Bytes> changed = new LinkedHashSet<>();
 
@@ -55,7 +62,14 @@ public final class KeyCopy implements Copy, RowObserver {
     private long goalBytes = Long.MAX_VALUE;
     private int slowPieces;
 
-    public KeyCopy(VShardId vshard, Engine engine, Rows rows, Keyspace keys, KeyChanges history) {
+    public KeyCopy(
+            VShardId vshard,
+            Engine engine,
+            Rows rows,
+            Keyspace keys,
+            KeyChanges history,
+            BooleanSupplier isArchived) {
+        this.isArchived = isArchived;
         this.history = history;
         this.vshard = vshard;
         this.engine = engine;
@@ -96,6 +110,10 @@ public final class KeyCopy implements Copy, RowObserver {
     @Override
     public Piece next(int bytesMax) {
         BytesWriter out = new BytesWriter();
+        if (!hasToldOfArchive && isArchived.getAsBoolean()) {
+            hasToldOfArchive = true;
+            out.raw(ARCHIVED.toByteArray(), ARCHIVED.length());
+        }
         while (!isRead() && changedBytes <= CHANGED_BYTES_MAX / 2 && read(bytesMax, out)) {
             kind++;
             next = isRead() ? Bytes.EMPTY : start(kind);
@@ -157,13 +175,17 @@ public final class KeyCopy implements Copy, RowObserver {
     }
 
     /// Stores the rows of a piece.
-    static void load(Bytes piece, Keyspace into, KeyChanges history) {
+    ///
+    /// @param archived runs if the source records changes for the archive
+    static void load(Bytes piece, Keyspace into, KeyChanges history, Runnable archived) {
         BytesReader in = new BytesReader(piece);
         while (in.hasMore()) {
             Bytes suffix = in.bytes();
             Bytes value = in.u8() == 0 ? null : in.bytes();
             if (suffix.equals(CHANGES) && value != null) {
                 history.receive(value);
+            } else if (suffix.isEmpty()) {
+                archived.run();
             } else {
                 into.load(suffix, value);
             }

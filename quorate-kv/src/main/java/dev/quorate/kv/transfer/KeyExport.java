@@ -1,6 +1,8 @@
 package dev.quorate.kv.transfer;
 
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.ExportRequest;
+import dev.quorate.backup.RecordedQuery;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -20,6 +22,9 @@ public final class KeyExport implements AutoCloseable {
     private static final int EXPORTS_MAX = 4;
 
     private static final long IDLE_MICROS = TimeUnit.MINUTES.toMicros(10);
+
+    /// How long replicas record while no node writes the archive.
+    private static final long UNARCHIVED_MICROS = TimeUnit.HOURS.toMicros(1);
 
     /// Memory for all recordings of this node, whatever the archiving node requests.
     private static final long RECORDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -123,6 +128,49 @@ public final class KeyExport implements AutoCloseable {
         return answer;
     }
 
+    /// Follows a command of the archive. All earlier changes must be written.
+    public void tick(ArchiveTick tick, Keyspace keys) {
+        if (tick.bytesMax() <= 0) {
+            endRecording(keys);
+            return;
+        }
+        record(tick.bytesMax(), keys).dropUntil(tick.archivedMicros());
+        recordingUsedMicros = keys.status().stampMicros();
+    }
+
+    /// Begins to record, because a vShard arrives from a group that does.
+    public void recordArrival(Keyspace keys) {
+        record(RECORDED_BYTES_MAX, keys);
+    }
+
+    private ChangeRecording record(long bytesMax, Keyspace keys) {
+        ChangeRecording open = recording;
+        if (open == null || !open.isOfLog()) {
+            endRecording(keys);
+            open =
+                    ChangeRecording.ofLog(
+                            Math.min(bytesMax, RECORDED_BYTES_MAX),
+                            engineReference.recordedBytes(),
+                            keys);
+            recording = open;
+            keys.observe(open);
+            recordingUsedMicros = keys.status().stampMicros();
+        }
+        return open;
+    }
+
+    /// Whether the log has begun a recording.
+    public boolean isArchived() {
+        return recording != null && recording.isOfLog();
+    }
+
+    /// Reads recorded changes.
+    public RecordedQuery.Page answer(RecordedQuery query, Keyspace keys) {
+        return recording != null && recording.isOfLog()
+                ? recording.read(query, keys)
+                : RecordedQuery.Page.NONE;
+    }
+
     /// What records the group's changes; null if there is none.
     public @Nullable ChangeRecording recording() {
         return recording;
@@ -140,7 +188,9 @@ public final class KeyExport implements AutoCloseable {
     /// Ends an export that has not been read for a while: it keeps old data on disk, and a
     /// recording keeps memory.
     public void endIfIdle(Keyspace keys, long nowMicros) {
-        if (recording != null && nowMicros - recordingUsedMicros > IDLE_MICROS) {
+        if (recording != null
+                && nowMicros - recordingUsedMicros
+                        > (recording.isOfLog() ? UNARCHIVED_MICROS : IDLE_MICROS)) {
             endRecording(keys);
         }
         for (Iterator<Frozen> all = exports.values().iterator(); all.hasNext(); ) {

@@ -50,7 +50,9 @@ public final class ShardRows {
     /// Executes one of these commands.
     ///
     /// @param removedMax rows that one command removes
-    public static Bytes execute(Bytes command, Keyspace keys, KeyChanges changes, int removedMax) {
+    /// @param archived runs if a piece comes from a group that records changes for the archive
+    public static Bytes execute(
+            Bytes command, Keyspace keys, KeyChanges changes, int removedMax, Runnable archived) {
         BytesReader in = new BytesReader(command);
         in.u8();
         if (in.u8() == REMOVE) {
@@ -58,7 +60,7 @@ public final class ShardRows {
             changes.removed(vshard);
             return keys.removeShard(vshard, removedMax) ? MORE : Bytes.EMPTY;
         }
-        KeyCopy.load(in.bytes(), keys, changes);
+        KeyCopy.load(in.bytes(), keys, changes, archived);
         for (int left = in.count(8); left > 0; left--) {
             keys.remember(in.bytes(), in.bytes());
         }

@@ -2,9 +2,9 @@ package dev.quorate.node.backup;
 
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.WholeState;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Reads what all groups write, in the order of log time. Blocks; one thread owns it.
-public final class ChangeFollower {
-    /// By which corrected clocks may differ. Before cluster version 4 the archive relies on that.
+/// Reads changes before cluster version 4, from recordings that it begins on one replica of each
+/// group.
+public final class ChangeFollower implements ChangeSource {
+    /// By which corrected clocks may differ.
     private static final long CLOCKS_MICROS = 500_000;
 
     private static final int PAGE_BYTES = 256 << 10;
@@ -28,7 +29,7 @@ public final class ChangeFollower {
     private final ClusterExport groups;
     private final long number;
     private final long bytesMax;
-    private final List<String> restores;
+    private final String lineage;
 
     /// The log time after which the changes of all groups are recorded.
     private final long startMicros;
@@ -45,16 +46,6 @@ public final class ChangeFollower {
     /// The log time from which on a group could not record all changes.
     private long missedMicros = Long.MAX_VALUE;
 
-    /// Changes of all groups.
-    ///
-    /// @param changes in the order of log time
-    /// @param untilMicros all changes up to this log time were read
-    /// @param isLast whether later changes are lost, because they came too fast
-    /// @param mayPrecedeBackup whether the following rounds lack no change. Otherwise they could
-    ///   replace a row of a backup by an older one
-    public record Round(
-            List<RowChange> changes, long untilMicros, boolean isLast, boolean mayPrecedeBackup) {}
-
     /// Begins to record in all groups.
     ///
     /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
@@ -65,7 +56,7 @@ public final class ChangeFollower {
         state = groups.state();
         number = groups.newNumber();
         MetadataView view = state.confirmed();
-        restores = restores(view);
+        lineage = ArchiveSettings.lineage(view);
         startMicros =
                 record(all(view)).values().stream()
                         .mapToLong(ExportRequest.Changes::appliedMicros)
@@ -73,12 +64,6 @@ public final class ChangeFollower {
                         .orElseThrow(() ->
                                 new BackupFailed(
                                         "the groups of the cluster are not known yet: wait"));
-    }
-
-    private static List<String> restores(MetadataView view) {
-        return List.of(
-                view.settings().getOrDefault(RestoreState.INCOMPLETE, ""),
-                view.settings().getOrDefault(RestoreState.LAST, ""));
     }
 
     private static List<GroupId> all(MetadataView view) {
@@ -97,25 +82,18 @@ public final class ChangeFollower {
         return begun;
     }
 
-    /// Reads all changes up to the lowest closed time of any group: no transaction has a part
-    /// before it that is still to come (rule R33).
-    ///
-    /// @throws WholeState.Failed if a group does not reply; nothing is lost
-    /// @throws ChangesMissed if changes are lost
+    @Override
     public Round round() {
         long nowMicros = state.nowMicros();
         followGroups(state.view());
-        if (state.view().version() >= ClusterVersion.V4) {
-            groups.tick(List.copyOf(next.keySet()));
-        }
-        long closedMicros = readAll();
-        // after the reads: a group that is created later gets its vShards after their closed time
+        readAll();
         MetadataView view = state.confirmed();
-        closedMicros = Math.min(closedMicros, followGroups(view));
-        long completeMicros =
-                view.version() >= ClusterVersion.V4
-                        ? Math.min(nowMicros, closedMicros)
-                        : nowMicros - CLOCKS_MICROS;
+        if (view.version() >= ClusterVersion.V4) {
+            throw new ChangesMissed(
+                    "the cluster was upgraded, and the archive now belongs to all nodes");
+        }
+        followGroups(view);
+        long completeMicros = nowMicros - CLOCKS_MICROS;
         // stable: the changes of a row remain in their order
         held.sort(Comparator.comparingLong(RowChange::micros));
         untilMicros = Math.max(untilMicros, Math.min(completeMicros, missedMicros - 1));
@@ -128,28 +106,26 @@ public final class ChangeFollower {
                         List.copyOf(held.subList(0, count)),
                         untilMicros,
                         missedMicros - 1 <= untilMicros,
-                        startMicros <= untilMicros);
+                        startMicros <= untilMicros,
+                        List.of());
         held = new ArrayList<>(held.subList(count, held.size()));
         round.changes().forEach(change -> heldBytes -= CHANGE_BYTES + change.bytes());
         return round;
     }
 
-    /// @return the lowest closed time
-    private long readAll() {
-        long closedMicros = Long.MAX_VALUE;
+    private void readAll() {
         Map<GroupId, ExportRequest> requests = new TreeMap<>();
         next.forEach((group, from) -> requests.put(group, read(from)));
         for (var first : groups.changes(requests).entrySet()) {
             GroupId group = first.getKey();
             long end = first.getValue().end();
-            closedMicros = Math.min(closedMicros, first.getValue().closedMicros());
+
             add(group, first.getValue());
             while (next.getOrDefault(group, end) < end) {
                 groups.changes(Map.of(group, read(next.getOrDefault(group, end))))
                         .forEach(this::add);
             }
         }
-        return closedMicros;
     }
 
     private ExportRequest read(long from) {
@@ -157,10 +133,8 @@ public final class ChangeFollower {
     }
 
     /// Begins to record in new groups.
-    ///
-    /// @return their lowest closed time
-    private long followGroups(MetadataView view) {
-        if (!restores(view).equals(restores)) {
+    private void followGroups(MetadataView view) {
+        if (!ArchiveSettings.lineage(view).equals(lineage)) {
             throw new ChangesMissed("a backup was restored");
         }
         List<GroupId> present = all(view);
@@ -170,14 +144,11 @@ public final class ChangeFollower {
             }
         }
         List<GroupId> added = present.stream().filter(id -> !next.containsKey(id)).toList();
-        long closedMicros = Long.MAX_VALUE;
         for (var begun : record(added).entrySet()) {
             if (begun.getValue().hasReceived()) {
                 throw new ChangesMissed(begun.getKey() + " is new and was written before");
             }
-            closedMicros = Math.min(closedMicros, begun.getValue().closedMicros());
         }
-        return closedMicros;
     }
 
     private void add(GroupId group, ExportRequest.Changes page) {
@@ -199,7 +170,7 @@ public final class ChangeFollower {
         next.put(group, page.next());
     }
 
-    /// Ends the recordings.
+    @Override
     public void end() {
         groups.end(number, List.copyOf(next.keySet()));
     }

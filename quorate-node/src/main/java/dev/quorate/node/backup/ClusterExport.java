@@ -2,9 +2,11 @@ package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.LaneQuery;
+import dev.quorate.backup.RecordedQuery;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
@@ -17,8 +19,10 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -36,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// other nodes for the groups that it does not have. Methods block. Thread-safe.
 public final class ClusterExport {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
+    private static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
     private static final Duration REQUEST = Duration.ofSeconds(10);
 
     private final WholeState state;
@@ -266,13 +271,57 @@ public final class ClusterExport {
         return ask(requests, ExportRequest.Changes::decode);
     }
 
-    /// Advances the log time of the store's groups, as far as they accept writes. An empty command
-    /// reaches the machine as a tick, so the log of an idle group is still compacted.
-    void tick(List<GroupId> some) {
-        some.stream()
-                .map(group -> groups.apply(group).submit(Bytes.EMPTY, PAUSE_MAX, Reach.FORWARD))
-                .toList()
-                .forEach(scheduler::join);
+    /// Sends a command of the archive to groups.
+    ///
+    /// @return the log time that it has in each group that has applied it
+    Map<GroupId, Long> tick(Collection<GroupId> some, ArchiveTick tick) {
+        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
+        some.forEach(group ->
+                sent.put(
+                        group,
+                        groups.apply(group).submit(tick.encode(), ARCHIVE_REQUEST, Reach.FORWARD)));
+        Map<GroupId, Long> times = new TreeMap<>();
+        sent.forEach((group, reply) -> {
+            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
+                times.put(group, applied.stampMicros());
+            }
+        });
+        return times;
+    }
+
+    /// Ends the recordings of all replicas, as far as their groups accept writes.
+    public void endRecordings() {
+        var _ = tick(ReplicaFollower.dataGroups(state.view()), ArchiveTick.END);
+    }
+
+    /// Asks one replica of each of some groups.
+    ///
+    /// @param self this node, whose replicas first catch up with their leaders
+    /// @return the replies that have arrived
+    Map<GroupId, RecordedQuery.Page> recorded(Map<GroupId, RecordedQuery> queries, NodeId self) {
+        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
+        queries.forEach((group, query) -> {
+            boolean isOwn = query.replica().equals(self);
+            sent.put(
+                    group,
+                    groups.apply(group)
+                            .ask(
+                                    query.encode(),
+                                    isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
+                                    ARCHIVE_REQUEST,
+                                    isOwn ? Reach.HERE : Reach.FORWARD));
+        });
+        Map<GroupId, RecordedQuery.Page> pages = new TreeMap<>();
+        sent.forEach((group, reply) -> {
+            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
+                pages.put(group, RecordedQuery.Page.decode(applied.result()));
+            }
+        });
+        return pages;
+    }
+
+    long nanos() {
+        return scheduler.nanos();
     }
 
     /// Releases what these groups keep under a number: a state or recorded changes.

@@ -1,0 +1,99 @@
+package dev.quorate.backup;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.NodeId;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Asks one replica of a group of the store for the changes that it has recorded since an
+/// [ArchiveTick]. The reply is a [Page].
+///
+/// @param replica the node to which the query is sent
+/// @param afterMicros earlier changes, and those of this time, are left out
+/// @param recording that of the last page from this node; for another one, `from` is ignored
+/// @param from number of the first row
+/// @param bytesMax approximate size of the reply
+public record RecordedQuery(
+        NodeId replica, long afterMicros, long recording, long from, int bytesMax) {
+    /// Applications choose their queries freely, so one byte would not identify this one.
+    private static final Bytes PREFIX =
+            new BytesWriter().u8(0xFC).text("dev.quorate.recorded/1").finish();
+
+    private static final int BYTES = PREFIX.length() + 4 * Long.BYTES + Integer.BYTES;
+
+    /// Recorded changes.
+    ///
+    /// @param recording log index at which the recording began
+    /// @param completeAfterMicros it has all changes after this time; [Long#MAX_VALUE] for no time
+    /// @param isFromFirstMove whether it lacks no change since the group has first received a
+    ///   vShard
+    /// @param next number of the row after the last one here
+    /// @param end number of the next row that will be written
+    /// @param rows see [RowChange#list]
+    /// @param appliedMicros log time of the last applied entry
+    /// @param closedMicros rows from `end` on have a later time (rule R33)
+    public record Page(
+            long recording,
+            long completeAfterMicros,
+            boolean isFromFirstMove,
+            long next,
+            long end,
+            Bytes rows,
+            long appliedMicros,
+            long closedMicros) {
+        /// The reply of a replica that does not record.
+        public static final Page NONE = new Page(0, Long.MAX_VALUE, false, 0, 0, Bytes.EMPTY, 0, 0);
+
+        /// Encodes the reply.
+        public Bytes encode() {
+            BytesWriter out =
+                    new BytesWriter()
+                            .i64(recording)
+                            .i64(completeAfterMicros)
+                            .u8(isFromFirstMove ? 1 : 0);
+            return out.i64(next).i64(end).bytes(rows).i64(appliedMicros).i64(closedMicros).finish();
+        }
+
+        /// Decodes a reply.
+        public static Page decode(Bytes reply) {
+            BytesReader in = new BytesReader(reply);
+            return new Page(
+                    in.i64(),
+                    in.i64(),
+                    in.below(2) == 1,
+                    in.i64(),
+                    in.i64(),
+                    in.bytes(),
+                    in.i64(),
+                    in.i64());
+        }
+    }
+
+    /// Encodes the query.
+    public Bytes encode() {
+        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
+        return out.i64(replica.value())
+                .i64(afterMicros)
+                .i64(recording)
+                .i64(from)
+                .i32(bytesMax)
+                .finish();
+    }
+
+    /// Decodes a query; null for any other one.
+    public static @Nullable RecordedQuery in(Bytes query) {
+        if (query.length() != BYTES
+                || query.at(0) != PREFIX.at(0)
+                || !PREFIX.isAt(query.toByteArray(), 0)) {
+            return null;
+        }
+        ByteBuffer in = query.asBuffer().position(PREFIX.length());
+        long node = in.getLong();
+        return node <= 0
+                ? null
+                : new RecordedQuery(
+                        new NodeId(node), in.getLong(), in.getLong(), in.getLong(), in.getInt());
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorate.metadata;
+
+import dev.quorate.types.GroupId;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The settings of group 0 that describe the cluster's archive of changes.
+public final class ArchiveSettings {
+    /// The directory, and in a second line the archive's id; empty while there is no archive.
+    public static final String ARCHIVE = "cluster.archive";
+
+    /// The groups that are being merged, and whose changes are all archived; separated by commas.
+    public static final String READ = "cluster.archive.read";
+
+    /// Changes with each recovery, which may have lost archived writes.
+    public static final String RECOVERED = "cluster.archive.recovered";
+
+    private ArchiveSettings() {}
+
+    /// Whether the cluster archives its changes.
+    public static boolean isOn(MetadataView view) {
+        return !view.settings().getOrDefault(ARCHIVE, "").isEmpty();
+    }
+
+    /// Whether the archive needs nothing more from a group that is being merged.
+    public static boolean hasRead(MetadataView view, GroupId group) {
+        return List.of(view.settings().getOrDefault(READ, "").split(","))
+                .contains(group.toString());
+    }
+
+    /// The value of [#READ] for these groups.
+    public static String read(List<GroupId> groups) {
+        return groups.stream().map(GroupId::toString).collect(Collectors.joining(","));
+    }
+
+    /// Changes whenever the data is replaced without archived changes: by a restore or a recovery.
+    public static String lineage(MetadataView view) {
+        return Stream.of(RestoreState.INCOMPLETE, RestoreState.LAST, RECOVERED)
+                .map(name -> view.settings().getOrDefault(name, ""))
+                .collect(Collectors.joining(";"));
+    }
+}

@@ -1,0 +1,239 @@
+package dev.quorate.node.backup;
+
+import dev.quorate.backup.ArchiveTick;
+import dev.quorate.backup.RecordedQuery;
+import dev.quorate.backup.RowChange;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.WholeState;
+import dev.quorate.query.Round;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Member;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Reads changes from the recordings that all replicas keep from cluster version 4 on. Its only
+/// position is a log time, so any node can continue where another has stopped.
+public final class ReplicaFollower implements ChangeSource {
+    private final ClusterExport groups;
+    private final WholeState state;
+    private final NodeId self;
+    private final Bounds bounds;
+    private final String lineage;
+    private final Map<GroupId, GroupCursor> cursors = new TreeMap<>();
+
+    /// Log time of the last tick of each group, and of the first one after it had become empty.
+    private final Map<GroupId, Long> ticks = new TreeMap<>();
+
+    private final Map<GroupId, Long> emptySince = new TreeMap<>();
+
+    /// Since when the replicas of a group that have replied lack changes.
+    private final Map<GroupId, Long> lackingSince = new TreeMap<>();
+
+    private long untilMicros;
+
+    /// Limits of a follower.
+    ///
+    /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
+    /// @param patience how long to wait for a replica that has the changes which the others lack
+    public record Bounds(long bytesMax, Duration patience) {}
+
+    /// Creates a follower.
+    ///
+    /// @param lineage of the data whose changes are wanted: see [ArchiveSettings#lineage]
+    /// @param afterMicros up to which changes are archived; 0 to begin at the present
+    public ReplicaFollower(
+            ClusterExport groups, NodeId self, Bounds bounds, String lineage, long afterMicros) {
+        this.groups = groups;
+        this.self = self;
+        this.bounds = bounds;
+        this.lineage = lineage;
+        state = groups.state();
+        untilMicros = afterMicros;
+    }
+
+    static List<GroupId> dataGroups(MetadataView view) {
+        return view.routing().groups().stream()
+                .map(GroupInfo::id)
+                .filter(id -> !id.equals(GroupId.METADATA))
+                .toList();
+    }
+
+    @Override
+    public Round round() {
+        long nowMicros = state.nowMicros();
+        MetadataView before = state.view();
+        follow(before);
+        Map<GroupId, Long> ticked =
+                groups.tick(
+                        List.copyOf(cursors.keySet()),
+                        new ArchiveTick(untilMicros, bounds.bytesMax()));
+        if (untilMicros == 0) {
+            begin(ticked);
+        }
+        readAll(before, ticked.keySet());
+        ticks.putAll(ticked);
+        ticked.forEach((group, micros) -> {
+            if (isEmptied(before, group)) {
+                emptySince.putIfAbsent(group, micros);
+            }
+        });
+        // after the reads: a group that is created later gets its vShards after their closed time
+        MetadataView view = state.confirmed();
+        follow(view);
+        long closedMicros =
+                cursors.values().stream()
+                        .mapToLong(GroupCursor::closedMicros)
+                        .reduce(nowMicros, Math::min);
+        // before that, a group could still write something of an earlier time, which would be left
+        // out
+        boolean mayPrecedeBackup = closedMicros >= untilMicros;
+        untilMicros = Math.max(untilMicros, closedMicros);
+        List<RowChange> changes = new ArrayList<>();
+        cursors.values().forEach(cursor -> changes.addAll(cursor.takeUntil(untilMicros)));
+        // stable: the changes of a row remain in their order
+        changes.sort(Comparator.comparingLong(RowChange::micros));
+        return new Round(
+                changes, untilMicros, /* isLast= */ false, mayPrecedeBackup, drained(view));
+    }
+
+    /// Chooses a time after which some replica of each group has all changes.
+    private void begin(Map<GroupId, Long> ticked) {
+        long firstMicros = 0;
+        Map<GroupId, RecordedQuery> queries = new TreeMap<>();
+        cursors.forEach((group, cursor) -> queries.put(group, cursor.query(self, Long.MAX_VALUE)));
+        Map<GroupId, RecordedQuery.Page> pages = groups.recorded(queries, self);
+        for (GroupId group : cursors.keySet()) {
+            long afterMicros =
+                    pages.getOrDefault(group, RecordedQuery.Page.NONE).completeAfterMicros();
+            if (afterMicros == Long.MAX_VALUE || !ticked.containsKey(group)) {
+                throw new WholeState.Failed(group + " does not record its changes yet");
+            }
+            firstMicros = Math.max(firstMicros, Math.max(afterMicros, ticked.get(group)));
+        }
+        untilMicros = firstMicros;
+    }
+
+    private static boolean isEmptied(MetadataView view, GroupId group) {
+        return view.vshardMoves().mergeOf(group) != null
+                && view.routing().vshardsOf(group).isEmpty()
+                && !view.vshardMoves().involves(group);
+    }
+
+    private List<GroupId> drained(MetadataView view) {
+        return dataGroups(view).stream()
+                .filter(group -> isEmptied(view, group))
+                .filter(group ->
+                        ArchiveSettings.hasRead(view, group)
+                                || emptySince.getOrDefault(group, Long.MAX_VALUE) <= untilMicros)
+                .toList();
+    }
+
+    /// Adds new groups, and forgets those whose changes are all archived.
+    private void follow(MetadataView view) {
+        if (!ArchiveSettings.lineage(view).equals(lineage)) {
+            throw new ChangesMissed("a backup was restored, or the cluster was recovered");
+        }
+        long founding =
+                Long.parseLong(view.settings().getOrDefault(ClusterSettings.GROUPS, "1024"));
+        List<GroupId> wanted =
+                dataGroups(view).stream()
+                        .filter(group ->
+                                !(isEmptied(view, group) && ArchiveSettings.hasRead(view, group)))
+                        .toList();
+        for (GroupId group : List.copyOf(cursors.keySet())) {
+            if (!wanted.contains(group)) {
+                if (emptySince.getOrDefault(group, Long.MAX_VALUE) > untilMicros
+                        && !ArchiveSettings.hasRead(view, group)) {
+                    throw new ChangesMissed(group + " was removed before its changes were read");
+                }
+                Stream.of(cursors, ticks, emptySince, lackingSince)
+                        .forEach(map -> map.remove(group));
+            }
+        }
+        wanted.forEach(group ->
+                cursors.computeIfAbsent(group, _ -> new GroupCursor(group.value() <= founding)));
+    }
+
+    /// Asks all groups side by side, each with one replica after the other.
+    ///
+    /// @param available groups that have accepted this round's tick
+    private void readAll(MetadataView view, Set<GroupId> available) {
+        Map<GroupId, ArrayDeque<NodeId>> open = new TreeMap<>();
+        cursors.forEach((group, cursor) -> {
+            GroupInfo info = Objects.requireNonNull(view.routing().group(group));
+            List<NodeId> replicas =
+                    Stream.concat(info.configuration().all().stream(), info.members().stream())
+                            .map(Member::node)
+                            .distinct()
+                            .toList();
+            open.put(group, new ArrayDeque<>(cursor.order(replicas, self)));
+        });
+        Set<GroupId> lacking = new TreeSet<>();
+        while (!open.isEmpty()) {
+            Map<GroupId, RecordedQuery> queries = new TreeMap<>();
+            open.forEach((group, replicas) ->
+                    queries.put(group, cursorOf(group).query(replicas.getFirst(), untilMicros)));
+            Map<GroupId, RecordedQuery.Page> pages = groups.recorded(queries, self);
+            queries.forEach((group, query) -> {
+                RecordedQuery.Page page = pages.get(group);
+                GroupCursor.Verdict verdict =
+                        page == null
+                                ? GroupCursor.Verdict.BEHIND
+                                : cursorOf(group).take(query, page, ticks.getOrDefault(group, 0L));
+                ArrayDeque<NodeId> replicas = Objects.requireNonNull(open.get(group));
+                switch (verdict) {
+                    case COMPLETE -> {
+                        replicas.clear();
+                        lacking.remove(group);
+                        lackingSince.remove(group);
+                    }
+                    case MORE -> {}
+                    case BEHIND -> replicas.remove();
+                    case INCOMPLETE -> {
+                        replicas.remove();
+                        lacking.add(group);
+                    }
+                }
+            });
+            open.values().removeIf(ArrayDeque::isEmpty);
+            if (cursors.values().stream().mapToLong(GroupCursor::heldBytes).sum()
+                    > 2 * bounds.bytesMax()) {
+                throw new ChangesMissed("the groups write more than the archive can store");
+            }
+        }
+        lacking.stream().filter(available::contains).forEach(this::lacks);
+    }
+
+    private GroupCursor cursorOf(GroupId group) {
+        return Objects.requireNonNull(cursors.get(group));
+    }
+
+    /// A replica that did not reply, or is replaying its log, may still have the changes.
+    private void lacks(GroupId group) {
+        long sinceNanos = lackingSince.computeIfAbsent(group, _ -> groups.nanos());
+        if (groups.nanos() - sinceNanos >= bounds.patience().toNanos()) {
+            throw new ChangesMissed(
+                    "no replica of "
+                            + group
+                            + " has all changes any more: they have all restarted, or lacked"
+                            + " memory");
+        }
+    }
+
+    /// The recordings stay, for this node or another one.
+    @Override
+    public void end() {}
+}

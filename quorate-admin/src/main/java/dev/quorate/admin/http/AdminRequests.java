@@ -1,7 +1,9 @@
 package dev.quorate.admin.http;
 
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.node.config.Settings;
+import dev.quorate.node.config.TimeText;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
@@ -10,8 +12,6 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,9 @@ public final class AdminRequests {
 
     /// Body of [AdminApi#GROUP_MERGE].
     public record MergeTarget(
-            @Doc(value = "group that gets the vShards", required = true) @Nullable Long into) {}
+            @Doc(value = "group that gets the vShards", required = true)
+                    @JsonDeserialize(using = IdFields.GroupField.class)
+                    @Nullable Long into) {}
 
     /// Body of [AdminApi#GROUP_TAKE], [AdminApi#GROUP_CANCEL].
     public record MoveRange(
@@ -87,7 +89,8 @@ public final class AdminRequests {
 
     /// Body of [AdminApi#CONSTRAIN].
     public record GroupConditions(
-            @Doc("missing for all groups") @Nullable Long group,
+            @Doc("missing for all groups") @JsonDeserialize(using = IdFields.GroupField.class)
+                    @Nullable Long group,
             @Doc("such as zone=a,b disk!=slow; empty for none") @Nullable String conditions) {}
 
     /// Body of [AdminApi#REBALANCE_MODE].
@@ -133,7 +136,7 @@ public final class AdminRequests {
     /// Body of [AdminApi#RESTORE].
     public record RestoreSource(
             @Doc(value = "absolute path of the backup", required = true) @Nullable String directory,
-            @Doc("A time as in RFC 3339, or `latest`.") @Nullable String at) {
+            @Doc("A time as `quorate restore --at` takes it, or `latest`.") @Nullable String at) {
         Path path() throws IOException {
             return new BackupTarget(directory).path();
         }
@@ -143,9 +146,9 @@ public final class AdminRequests {
                 return switch (at) {
                     case null -> new RestorePoint.LastBackup();
                     case RestorePoint.LATEST -> new RestorePoint.Latest();
-                    default -> new RestorePoint.At(Instant.parse(at));
+                    default -> new RestorePoint.At(new TimeText().parse(at));
                 };
-            } catch (DateTimeParseException invalid) {
+            } catch (IllegalArgumentException invalid) {
                 throw new IOException("\"at\" is no time such as 2026-01-05T14:02:59Z.", invalid);
             }
         }
@@ -166,7 +169,9 @@ public final class AdminRequests {
 
     /// Body of [AdminApi#KEY_REVOKE].
     public record KeyRevocation(
-            @Doc(value = "number of the node", required = true) @Nullable Long node,
+            @Doc(value = "number of the node", required = true)
+                    @JsonDeserialize(using = IdFields.NodeField.class)
+                    @Nullable Long node,
             @Doc("for the log") @Nullable String reason,
             @Doc("even if a group loses its majority") @Nullable Boolean force) {}
 
@@ -179,12 +184,18 @@ public final class AdminRequests {
                     @Nullable String id) {}
 
     /// Body of [AdminApi#CHECK_START].
-    public record CheckSelection(@Doc("numbers of the groups") @Nullable List<Long> groups) {}
+    public record CheckSelection(
+            @Doc("numbers of the groups") @JsonDeserialize(contentUsing = IdFields.GroupField.class)
+                    @Nullable List<Long> groups) {}
 
     /// Body of [AdminApi#CHECK_REPAIR].
     public record RepairSelection(
-            @Doc(value = "numbers of the groups", required = true) @Nullable List<Long> groups,
-            @Doc(value = "node whose replicas are right", required = true) @Nullable Long from) {}
+            @Doc(value = "numbers of the groups", required = true)
+                    @JsonDeserialize(contentUsing = IdFields.GroupField.class)
+                    @Nullable List<Long> groups,
+            @Doc(value = "node whose replicas are right", required = true)
+                    @JsonDeserialize(using = IdFields.NodeField.class)
+                    @Nullable Long from) {}
 
     /// Body of [AdminApi#UPGRADE_MODE].
     public record UpgradeMode(

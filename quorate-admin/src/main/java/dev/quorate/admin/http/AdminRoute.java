@@ -144,7 +144,7 @@ public record AdminRoute<Q, R>(
     private Handler changing(Action<Q, R> action) {
         return new ChangeHandler((http, body) -> {
             boolean isEmpty = has(Trait.IGNORES_BODY) || (body.isBlank() && !has(Trait.NEEDS_BODY));
-            return action.apply(http, ReportJson.read(isEmpty ? "{}" : body, request));
+            return action.apply(http, ReportJson.readRequest(isEmpty ? "{}" : body, request));
         });
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.node.config.IdText;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
@@ -116,9 +117,9 @@ public record AdminRoutes(
         long group;
         Long target;
         try {
-            group = Long.parseUnsignedLong(request.path().pathParameters().get("group"));
-            target = request.query().first("to").map(Long::valueOf).orElse(null);
-        } catch (NumberFormatException bad) {
+            group = IdText.GROUP.parse(request.path().pathParameters().get("group"));
+            target = request.query().first("to").map(IdText.NODE::parse).orElse(null);
+        } catch (IllegalArgumentException bad) {
             answer(
                     response,
                     ActionResult.refused("INVALID", "invalid number: " + bad.getMessage()));

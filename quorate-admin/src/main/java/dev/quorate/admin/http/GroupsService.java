@@ -4,6 +4,7 @@ import dev.quorate.admin.http.AdminRequests.MergeTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import io.helidon.webserver.http.HttpRules;
@@ -32,7 +33,7 @@ public final class GroupsService implements HttpService {
     }
 
     private static GroupId group(ServerRequest request) {
-        return new GroupId(Long.parseLong(request.path().pathParameters().get("group")));
+        return new GroupId(IdText.GROUP.parse(request.path().pathParameters().get("group")));
     }
 
     private Done split(ServerRequest request) {

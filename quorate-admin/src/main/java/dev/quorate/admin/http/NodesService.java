@@ -5,6 +5,7 @@ import dev.quorate.admin.http.AdminRequests.NodeRemoval;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.Membership;
 import dev.quorate.node.Membership.Care;
+import dev.quorate.node.config.IdText;
 import dev.quorate.types.NodeId;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
@@ -89,6 +90,6 @@ public final class NodesService implements HttpService {
     }
 
     private static NodeId node(ServerRequest request) {
-        return new NodeId(Long.parseLong(request.path().pathParameters().get("node")));
+        return new NodeId(IdText.NODE.parse(request.path().pathParameters().get("node")));
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.admin.metrics.DiskUsage;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.config.IdText;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
@@ -89,7 +90,8 @@ public final class PlacementService implements HttpService {
             WhatIf.Outcome outcome =
                     leaver.isEmpty()
                             ? node.vshards().withoutZone(zone, down)
-                            : node.vshards().withoutNode(new NodeId(Long.parseLong(leaver)), down);
+                            : node.vshards()
+                                    .withoutNode(new NodeId(IdText.NODE.parse(leaver)), down);
             boolean isHere = outcome.gone().contains(node.view().self());
             ChangeHandler.send(
                     response,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -44,8 +45,23 @@ public final class ReportJson {
     ///
     /// @throws IOException if the text is not such a record; the message gives the reason
     public static <T> T read(String json, Class<T> type) throws IOException {
+        return read(MAPPER.readerFor(type), json, type);
+    }
+
+    /// Reads the body of a request. A misspelt or missing field must not mean its default.
+    static <T> T readRequest(String json, Class<T> type) throws IOException {
+        return read(
+                MAPPER.readerFor(type)
+                        .withFeatures(
+                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES),
+                json,
+                type);
+    }
+
+    private static <T> T read(ObjectReader reader, String json, Class<T> type) throws IOException {
         try {
-            T value = MAPPER.readValue(json, type);
+            T value = reader.readValue(json);
             if (value == null) {
                 throw new IOException("the JSON document is null");
             }

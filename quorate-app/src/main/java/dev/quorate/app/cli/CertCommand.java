@@ -229,7 +229,10 @@ public final class CertCommand {
     static final class Revoke implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "NODE", description = "The node's number.")
+        @Parameters(
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Option(
@@ -246,8 +249,11 @@ public final class CertCommand {
                                 + " stolen.")
         private boolean force;
 
+        @Mixin private Confirmation confirmation = new Confirmation();
+
         @Override
         public Integer call() {
+            confirmation.require("Revoke the key of node %d for good?".formatted(node));
             KeyRevocation body = new KeyRevocation(node, reason, force);
             Done done =
                     options.first((client, endpoint) -> {

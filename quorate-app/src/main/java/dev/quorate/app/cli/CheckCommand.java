@@ -37,6 +37,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "GROUP",
+            converter = IdConverters.OfGroup.class,
             split = ",",
             description = "Only these groups. With --repair: also if no mismatch is known.")
     private List<Long> groups = new ArrayList<>();
@@ -59,6 +60,8 @@ public final class CheckCommand implements Callable<Integer> {
     private ChecksDocument latest = new ChecksDocument(0, List.of());
     private long ledNanos;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     /// Options that are given together.
     static final class RepairOptions {
         @Option(
@@ -73,7 +76,7 @@ public final class CheckCommand implements Callable<Integer> {
                 names = "--from",
                 required = true,
                 paramLabel = "NODE",
-                converter = NodeIdConverter.class,
+                converter = IdConverters.OfNode.class,
                 description = "Id of the node whose replicas are right.")
         long from;
     }
@@ -90,6 +93,8 @@ public final class CheckCommand implements Callable<Integer> {
                             client.call(node, AdminApi.CHECK_START, new CheckSelection(groups)));
             groups = groups.isEmpty() ? ids(_ -> true) : groups;
         } else {
+            confirmation.require(
+                    "Replace the replicas that differ by those of node %d?".formatted(repair.from));
             repaired = startRepair(repair.from);
         }
         ledNanos = System.nanoTime();

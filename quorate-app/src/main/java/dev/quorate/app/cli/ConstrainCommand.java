@@ -4,6 +4,7 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests.GroupConditions;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.node.config.IdText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,10 +48,10 @@ final class ConstrainCommand implements Callable<Integer> {
         }
         Long number = null;
         if (!group.equals("all")) {
-            if (!group.matches("\\d{1,9}")) {
+            if (!group.matches("(?i)g?\\d{1,9}")) {
                 throw new CommandFailure("\"" + group + "\" is not a group's number or \"all\".");
             }
-            number = Long.valueOf(group);
+            number = IdText.GROUP.parse(group);
         }
         GroupConditions body = new GroupConditions(number, String.join(" ", conditions));
         Done done =

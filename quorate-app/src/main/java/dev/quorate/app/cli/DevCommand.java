@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -74,6 +75,8 @@ public final class DevCommand implements Callable<Integer> {
     @Option(names = "--fresh", description = "Deletes an existing cluster in the directory first.")
     private boolean fresh;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
@@ -102,6 +105,9 @@ public final class DevCommand implements Callable<Integer> {
     }
 
     private DevLayout open(DevOptions options) throws IOException {
+        if (fresh && Files.exists(options.directory().resolve("node-1"))) {
+            confirmation.require("Delete the cluster in %s?".formatted(options.directory()));
+        }
         try {
             return DevClusterDirectory.open(options, fresh);
         } catch (IllegalArgumentException e) {

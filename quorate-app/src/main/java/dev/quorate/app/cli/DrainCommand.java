@@ -25,7 +25,10 @@ import picocli.CommandLine.Parameters;
 public final class DrainCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();
 
-    @Parameters(paramLabel = "NODE", description = "The node's number.")
+    @Parameters(
+            paramLabel = "NODE",
+            converter = IdConverters.OfNode.class,
+            description = "The node's number.")
     private long node;
 
     @Option(names = "--end", description = "Ends the maintenance: the node may lead groups again.")

@@ -209,7 +209,10 @@ public final class GroupsCommand implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
         @Mixin private WaitOptions wait = new WaitOptions();
 
-        @Parameters(paramLabel = "GROUP", description = "The group's number.")
+        @Parameters(
+                paramLabel = "GROUP",
+                converter = IdConverters.OfGroup.class,
+                description = "The group's number.")
         private long group;
 
         private long created;
@@ -253,7 +256,10 @@ public final class GroupsCommand implements Callable<Integer> {
     static final class Abort implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "GROUP", description = "The group's number.")
+        @Parameters(
+                paramLabel = "GROUP",
+                converter = IdConverters.OfGroup.class,
+                description = "The group's number.")
         private long group;
 
         @Override
@@ -278,12 +284,17 @@ public final class GroupsCommand implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
         @Mixin private WaitOptions wait = new WaitOptions();
 
-        @Parameters(index = "0", paramLabel = "FROM", description = "The group to remove.")
+        @Parameters(
+                index = "0",
+                paramLabel = "FROM",
+                converter = IdConverters.OfGroup.class,
+                description = "The group to remove.")
         private long group;
 
         @Parameters(
                 index = "1",
                 paramLabel = "INTO",
+                converter = IdConverters.OfGroup.class,
                 description = "The group that gets its vShards.")
         private long into;
 
@@ -321,7 +332,7 @@ public final class GroupsCommand implements Callable<Integer> {
     /// `quorate groups move`.
     @Command(name = "move", description = "Moves vShards to another group, while clients use them.")
     static final class Move implements Callable<Integer> {
-        private static final Pattern RANGE = Pattern.compile("(\\d{1,4})(?:-(\\d{1,4}))?");
+        private static final Pattern RANGE = Pattern.compile("(?i)v?(\\d{1,4})(?:-v?(\\d{1,4}))?");
 
         @Mixin private AdminOptions options = new AdminOptions();
         @Mixin private WaitOptions wait = new WaitOptions();
@@ -332,6 +343,7 @@ public final class GroupsCommand implements Callable<Integer> {
         @Option(
                 names = "--to",
                 paramLabel = "GROUP",
+                converter = IdConverters.OfGroup.class,
                 required = true,
                 description = "The group that gets them.")
         private long target;

@@ -30,6 +30,7 @@ public final class LeaveCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "NODE",
+            converter = IdConverters.OfNode.class,
             description = "The node's number (default: the node that responds).")
     private @Nullable Long node;
 
@@ -46,6 +47,8 @@ public final class LeaveCommand implements Callable<Integer> {
             description = "Starts the removal and does not wait for its end (default: --wait).")
     private boolean noWait;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     private int most;
 
     @Override
@@ -56,6 +59,7 @@ public final class LeaveCommand implements Callable<Integer> {
                         ? options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES))
                                 .seenBy()
                         : asked;
+        confirmation.require("Remove node %d from the cluster for good?".formatted(leaving));
         Done done =
                 options.first((client, endpoint) ->
                         client.call(endpoint, AdminApi.NODE_LEAVE.at(leaving)));

@@ -96,7 +96,10 @@ public final class NodesCommand implements Callable<Integer> {
     static final class Remove implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "NODE", description = "The node's number.")
+        @Parameters(
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Option(
@@ -112,8 +115,11 @@ public final class NodesCommand implements Callable<Integer> {
                                 + " with it data that only this node has.")
         private boolean force;
 
+        @Mixin private Confirmation confirmation = new Confirmation();
+
         @Override
         public Integer call() {
+            confirmation.require("Remove node %d for good? It can never return.".formatted(node));
             NodeRemoval body = new NodeRemoval(reason, force);
             Done done =
                     options.first((client, endpoint) ->
@@ -134,7 +140,11 @@ public final class NodesCommand implements Callable<Integer> {
     static final class Label implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(index = "0", paramLabel = "NODE", description = "The node's number.")
+        @Parameters(
+                index = "0",
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Parameters(
@@ -162,7 +172,10 @@ public final class NodesCommand implements Callable<Integer> {
     static final class Stay implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "NODE", description = "The node's number.")
+        @Parameters(
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Override

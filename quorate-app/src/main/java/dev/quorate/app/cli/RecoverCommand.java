@@ -60,6 +60,7 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--lost",
             split = ",",
             paramLabel = "NODE",
+            converter = IdConverters.OfNode.class,
             description = "The nodes that will never return, as shown without --apply.")
     private List<Long> lost = new ArrayList<>();
 
@@ -69,6 +70,7 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "table (default) or json.")
     private JournalCommand.Format format = JournalCommand.Format.TABLE;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private MachinesOptions machines = new MachinesOptions();
 
     @Override
@@ -120,6 +122,8 @@ public final class RecoverCommand implements Callable<Integer> {
             if (!recovery.isBegun()) {
                 requireDecided(document);
             }
+            confirmation.require(
+                    "Recover? The lost nodes are refused for good, and writes may be lost.");
             List<Path> copies = recovery.apply(System.currentTimeMillis());
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));

@@ -5,6 +5,7 @@ import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.node.config.TimeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -60,9 +61,9 @@ public final class RestoreCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = PointConverter.class,
             description =
-                    "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z."
-                        + " Without a zone: in that of this machine. `latest` takes all archived"
-                        + " changes.")
+                    "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z"
+                            + " or -10m. Without a zone: in that of this machine. `latest` takes all"
+                            + " archived changes.")
     private RestorePoint point = new RestorePoint.LastBackup();
 
     /// Reads a time, or `latest`.
@@ -71,7 +72,7 @@ public final class RestoreCommand implements Callable<Integer> {
         public RestorePoint convert(String text) {
             return text.strip().equalsIgnoreCase(RestorePoint.LATEST)
                     ? new RestorePoint.Latest()
-                    : new RestorePoint.At(new TimeConverter().convert(text));
+                    : new RestorePoint.At(IdConverters.converted(() -> new TimeText().parse(text)));
         }
     }
 

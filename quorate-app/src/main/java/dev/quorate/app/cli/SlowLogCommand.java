@@ -82,7 +82,7 @@ public final class SlowLogCommand implements Callable<Integer> {
 
     /// Arguments may have any bytes, also those that control a terminal.
     private static String printable(String text) {
-        String line = text.replaceAll("\\p{Cntrl}", "?");
+        String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
         return line.length() <= COMMAND_LENGTH ? line : line.substring(0, COMMAND_LENGTH) + "…";
     }
 }

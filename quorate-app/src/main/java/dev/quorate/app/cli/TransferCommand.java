@@ -34,12 +34,16 @@ public final class TransferCommand implements Callable<Integer> {
 
     @Mixin private AdminOptions options = new AdminOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "The group's number.")
+    @Parameters(
+            paramLabel = "GROUP",
+            converter = IdConverters.OfGroup.class,
+            description = "The group's number.")
     private long group;
 
     @Option(
             names = "--to",
             paramLabel = "NODE",
+            converter = IdConverters.OfNode.class,
             description = "The new leader (default: the most suitable follower).")
     private @Nullable Long target;
 

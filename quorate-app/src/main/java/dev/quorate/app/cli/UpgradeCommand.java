@@ -58,8 +58,12 @@ public final class UpgradeCommand {
     static final class Complete implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
+        @Mixin private Confirmation confirmation = new Confirmation();
+
         @Override
         public Integer call() {
+            confirmation.require(
+                    "Finalize the upgrade? No node can go back to an older build then.");
             Done done =
                     options.first((client, node) -> client.call(node, AdminApi.UPGRADE_FINALIZE));
             options.print(done, done.done() + "\n");

@@ -99,8 +99,11 @@ public final class UserCommand {
         @Parameters(paramLabel = "NAME", description = "The user's name.")
         private String name = "";
 
+        @Mixin private Confirmation confirmation = new Confirmation();
+
         @Override
         public Integer call() {
+            confirmation.require("Remove the user %s?".formatted(name));
             Done done =
                     options.first((client, endpoint) ->
                             client.call(endpoint, AdminApi.USER_REMOVE.at(name)));

@@ -29,7 +29,11 @@ import picocli.CommandLine.Option;
 public final class VShardsCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "Only vShards of this group.")
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            converter = IdConverters.OfGroup.class,
+            description = "Only vShards of this group.")
     private @Nullable Long group;
 
     @Option(

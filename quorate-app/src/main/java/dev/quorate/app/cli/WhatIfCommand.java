@@ -80,7 +80,10 @@ public final class WhatIfCommand implements Runnable {
     static final class Decommission implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "NODE", description = "The node's number.")
+        @Parameters(
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Override

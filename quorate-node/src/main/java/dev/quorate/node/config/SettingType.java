@@ -6,7 +6,6 @@ import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -15,9 +14,9 @@ import java.util.regex.Pattern;
 
 /// Syntax and meaning of a setting's text.
 enum SettingType {
-    DURATION("a positive duration such as 400ms, 10s or 2m"),
+    DURATION("a positive duration such as 400ms, 10s, 1h30m or 2d"),
     INTERVAL("a positive duration such as 30m or 24h, or off"),
-    SIZE("a positive size such as 512, 64KiB, 64MiB or 4GiB"),
+    SIZE("a positive size such as 512, 64KiB, 64MiB or 4GB"),
     COUNT("a whole number above 0"),
     ADDRESS("host:port such as 127.0.0.1:7101 or [::1]:7101, or nothing"),
     ADDRESSES("comma-separated addresses such as 10.0.0.1:7101, node2:7101, or nothing"),
@@ -32,7 +31,6 @@ enum SettingType {
     RATIO("a number from 0 to 1"),
     FILE("a path, relative to the node's directory or absolute, or nothing");
 
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,15})\\s*([A-Za-z]*)");
     private static final Pattern HOST_PORT =
             Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[^:\\s\\[\\]]+):(\\d{1,5})");
     private static final int PORT_MAX = 65_535;
@@ -53,7 +51,7 @@ enum SettingType {
         return switch (this) {
             case DURATION -> isDuration(text);
             case INTERVAL -> text.equals("off") || isDuration(text);
-            case SIZE -> amount(text, SettingType::sizeUnit) > 0;
+            case SIZE -> AmountText.bytes(text) > 0;
             case COUNT -> isCount(text);
             case ADDRESS -> text.isEmpty() || isAddress(text);
             case ADDRESSES ->
@@ -102,19 +100,7 @@ enum SettingType {
     }
 
     static Duration duration(String text) {
-        return Duration.ofMillis(millis(text));
-    }
-
-    /// @return -1 if the text is not a duration
-    private static long millis(String text) {
-        if (!text.startsWith("P") && !text.startsWith("p")) {
-            return amount(text, SettingType::durationUnit);
-        }
-        try {
-            return Duration.parse(text).toMillis();
-        } catch (DateTimeParseException | ArithmeticException e) {
-            return -1;
-        }
+        return Duration.ofMillis(AmountText.millis(text));
     }
 
     static ReadLevel freshness(String text) {
@@ -129,15 +115,15 @@ enum SettingType {
     }
 
     static long bytes(String text) {
-        return amount(text, SettingType::sizeUnit);
+        return AmountText.bytes(text);
     }
 
     private static boolean isDuration(String text) {
-        return millis(text) > 0;
+        return AmountText.millis(text) > 0;
     }
 
     private static boolean isCount(String text) {
-        long amount = amount(text, unit -> unit.isEmpty() ? 1 : -1);
+        long amount = text.matches("\\d{1,15}") ? Long.parseLong(text) : -1;
         return amount > 0 && amount <= Integer.MAX_VALUE;
     }
 
@@ -148,46 +134,5 @@ enum SettingType {
     private static boolean isAddress(String text) {
         Matcher parts = HOST_PORT.matcher(text);
         return parts.matches() && Integer.parseInt(parts.group(2)) <= PORT_MAX;
-    }
-
-    private interface Unit {
-        /// The unit's factor relative to the base unit, or -1 for an unknown unit.
-        long factor(String name);
-    }
-
-    /// The amount in base units.
-    ///
-    /// @return -1 if the text is not an amount, or exceeds the range
-    private static long amount(String text, Unit unit) {
-        Matcher parts = AMOUNT.matcher(text);
-        if (!parts.matches()) {
-            return -1;
-        }
-        long number = Long.parseLong(parts.group(1));
-        long factor = unit.factor(parts.group(2));
-        if (factor < 0 || number > Long.MAX_VALUE / factor) {
-            return -1;
-        }
-        return number * factor;
-    }
-
-    private static long durationUnit(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "ms" -> 1;
-            case "s" -> 1_000;
-            case "m", "min" -> 60_000;
-            case "h" -> 3_600_000;
-            default -> -1;
-        };
-    }
-
-    private static long sizeUnit(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "", "b" -> 1;
-            case "kib" -> 1L << 10;
-            case "mib" -> 1L << 20;
-            case "gib" -> 1L << 30;
-            default -> -1;
-        };
     }
 }

@@ -1,0 +1,32 @@
+package dev.quorate.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.admin.http.AdminRequests.GroupConditions;
+import dev.quorate.admin.http.AdminRequests.RebalanceMode;
+import dev.quorate.admin.http.AdminRequests.RepairSelection;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestBodiesTest {
+    @Test
+    void aMisspeltOrMissingFieldIsRefused() {
+        assertThatThrownBy(() ->
+                        ReportJson.readRequest("{\"condition\":\"zone=a\"}", GroupConditions.class))
+                .hasMessageContaining("\"condition\"");
+        assertThatThrownBy(() -> ReportJson.readRequest("{}", RebalanceMode.class))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void idsMayBeWrittenAsTheyArePrinted() throws IOException {
+        assertThat(
+                        ReportJson.readRequest(
+                                "{\"groups\":[\"g2\",3],\"from\":\"n1\"}", RepairSelection.class))
+                .isEqualTo(new RepairSelection(List.of(2L, 3L), 1L));
+        assertThatThrownBy(() -> ReportJson.readRequest("{\"from\":\"g1\"}", RepairSelection.class))
+                .hasMessageContaining("not a node id");
+    }
+}

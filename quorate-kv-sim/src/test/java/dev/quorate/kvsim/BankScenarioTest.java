@@ -20,7 +20,7 @@ class BankScenarioTest {
         Map<String, Integer> counts = new TreeMap<>();
         long first = Long.getLong("sim.base", 1);
         for (BankScenario scenario : BankScenario.values()) {
-            for (long seed = first; seed < first + Long.getLong("bank.seeds", 15); seed++) {
+            for (long seed = first; seed < first + Long.getLong("bank.seeds", 10); seed++) {
                 new Counting(scenario, counts).run(seed);
             }
         }

@@ -17,6 +17,7 @@ final class Confirmation {
     /// Returns if the operator agrees, or cannot be asked.
     ///
     /// @throws CommandFailure otherwise
+    @SuppressWarnings("SystemConsoleNull") // from JDK 25 on it is null again without a terminal
     void require(String question) {
         Console console = System.console();
         if (!isGiven && console != null && console.isTerminal()) {

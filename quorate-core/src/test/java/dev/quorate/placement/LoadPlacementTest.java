@@ -2,6 +2,7 @@ package dev.quorate.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.GroupInfo;
@@ -228,6 +229,9 @@ class LoadPlacementTest {
         assertThat(Rebalancer.plan(world.view(), cold(world, idle, 1, 2, 3), later)).isEmpty();
         GroupMerges.next(world.view()).forEach(world::apply);
         arrive(world);
+        world.apply(new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, "/backups"));
+        assertThat(GroupMerges.next(world.view())).as("the archive has not read it").isEmpty();
+        world.apply(new MetadataEntry.SetClusterSetting(ArchiveSettings.READ, "g4"));
         GroupMerges.next(world.view()).forEach(world::apply);
         assertThat(world.view().routing().group(new GroupId(4))).isNull();
         assertThat(world.view().decisions().rows().getLast().decision().cause())

@@ -134,12 +134,12 @@ class KeyTransactionsTest {
         String large = "x".repeat(2_000_000);
         last("RPUSH " + tag + "q " + large + " small");
         client.raw(
-                Stream.of("INCR #n", "INCR #n", "LPOP #q", "LPOP #q", "INCR #n")
+                Stream.of("INCR #n", "INCR #n", "LPOP #q", "INCR #n", "LPOP #q")
                         .map(line -> Client.encode(line.replace("#", tag).split(" ")))
                         .collect(Collectors.joining()));
         assertThat(client.read() + client.read()).isEqualTo(":1:2");
         assertThat(client.read().length()).isEqualTo(large.length());
-        assertThat(client.read() + client.read()).isEqualTo("small:3");
+        assertThat(client.read() + client.read()).isEqualTo(":3small");
     }
 
     @Test

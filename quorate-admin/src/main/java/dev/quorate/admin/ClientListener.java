@@ -2,6 +2,7 @@ package dev.quorate.admin;
 
 import dev.quorate.admin.http.SlowLogDocument;
 import dev.quorate.admin.metrics.Metric;
+import dev.quorate.node.health.HostFacts;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +38,16 @@ public interface ClientListener {
 
     /// The latest slow commands, latest first.
     default List<SlowLogDocument.SlowCommand> slowCommands() {
+        return List.of();
+    }
+
+    /// The certificates of the program's listeners.
+    default List<HostFacts.Expiry> certificates() {
+        return List.of();
+    }
+
+    /// The security settings that should be equal on all nodes.
+    default List<HostFacts.Guard> security() {
         return List.of();
     }
 

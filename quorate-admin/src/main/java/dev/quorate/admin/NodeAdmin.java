@@ -16,6 +16,7 @@ import dev.quorate.admin.http.GroupsService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
+import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.SecurityService;
 import dev.quorate.admin.http.SlowLogDocument;
@@ -28,11 +29,13 @@ import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
+import dev.quorate.node.health.ProblemList;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +84,7 @@ public final class NodeAdmin implements AutoCloseable {
         AdminToken token = AdminToken.openOrCreate(directory);
         AdminUsers users = new AdminUsers(new ClusterSettingsStore(node.settings()));
         BackupJobs backups = new BackupJobs(node, FileErrors::sentence, directory);
+        node.health().host(new AdminFacts(directory, backups, clients));
         NodeViews views = new NodeViews(node, directory, backups, clients);
         AdminRoutes routes =
                 new AdminRoutes(
@@ -98,7 +102,7 @@ public final class NodeAdmin implements AutoCloseable {
         AdminServer server =
                 AdminServer.start(address, secure, routes, new AdminAccess(token, users));
         views.url = server.url();
-        views.update(); // starts the timers
+        views.update(new ProblemList(List.of(), 0, List.of())); // starts the timers
         return new NodeAdmin(server, backups, views.meters);
     }
 
@@ -171,6 +175,11 @@ public final class NodeAdmin implements AutoCloseable {
         }
 
         @Override
+        public ProblemsDocument problems() {
+            return ProblemsDocument.of(node.health().problems());
+        }
+
+        @Override
         public VShardsDocument vshards() {
             return VShardsDocument.of(node.view(), node.load());
         }
@@ -193,12 +202,14 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public String metrics() {
-            update();
+            update(node.health().problems());
             return MetricsText.of(meters);
         }
 
-        synchronized void update() {
-            meters.update(Reports.figures(node, clients, disk.get(), backups.progress().archive()));
+        synchronized void update(ProblemList problems) {
+            meters.update(
+                    Reports.figures(
+                            node, clients, disk.get(), backups.progress().archive(), problems));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -24,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /// are left to the application. Thread-safe.
 public final class NodeMetrics implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);
+
+    /// Gathering them asks all nodes.
+    private static final Duration PROBLEMS_AGE = Duration.ofSeconds(15);
 
     private final Quorate node;
     private final RecentDiskUsage disk;
@@ -56,7 +60,12 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
 
     private NodeFigures figures() {
-        return Reports.figures(node, ClientListener.NONE, disk.get(), ArchiveProgress.NONE);
+        return Reports.figures(
+                node,
+                ClientListener.NONE,
+                disk.get(),
+                ArchiveProgress.NONE,
+                node.health().problems(PROBLEMS_AGE));
     }
 
     private synchronized void update() {

@@ -11,6 +11,8 @@ import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.health.BackupProblems;
+import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
@@ -78,7 +80,11 @@ final class Reports {
     }
 
     static NodeFigures figures(
-            Quorate quorate, ClientListener listener, DiskUsage disk, ArchiveProgress archive) {
+            Quorate quorate,
+            ClientListener listener,
+            DiskUsage disk,
+            ArchiveProgress archive,
+            ProblemList problems) {
 
         ClusterSecurity security = quorate.security();
         ClusterView view = quorate.view();
@@ -94,7 +100,9 @@ final class Reports {
                 quorate.checks().overview().groups(),
                 quorate.transactionStatus(),
                 quorate.queries().status(),
-                security == null ? null : security.report().certificate().notAfter());
+                security == null ? null : security.report().certificate().notAfter(),
+                problems,
+                BackupProblems.lastBackup(quorate.metadata().view().settings()));
     }
 
     private static ClusterInfo.Replica replica(NodeStatus.Group group) {

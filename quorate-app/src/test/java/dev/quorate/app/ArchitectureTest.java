@@ -62,6 +62,7 @@ class ArchitectureTest {
                     "ClusterMetadata names node.coordination.Appliers",
                     "NodeAdmin names admin.ClientListener",
                     "NodeAdmin names admin.http.AdminServer$TlsListener",
+                    "Quorate names node.health.HealthMonitor",
                     "Quorate names transaction.TransactionStatus",
                     "StateRestore names backup.MetadataRestore");
 

@@ -105,7 +105,7 @@ public final class Placement {
     }
 
     /// Number of replicas of each data group.
-    static int replicationFactor(MetadataView view) {
+    public static int replicationFactor(MetadataView view) {
         String value = view.settings().get(ClusterSettings.REPLICATION_FACTOR);
         return value == null ? REPLICATION_FACTOR : Integer.parseInt(value);
     }

@@ -122,6 +122,7 @@ final class LocalShards implements Shards, TransactionRunner.Source {
         return GivingUp.on(
                 sent,
                 sent.thenCompose(outcome -> {
+                    noteFailure(request, outcome);
                     if (retries && isMoving(outcome)) {
                         return again(endNanos, request, outcome);
                     }
@@ -134,6 +135,28 @@ final class LocalShards implements Shards, TransactionRunner.Source {
                     }
                     return sent;
                 }));
+    }
+
+    /// Most failures of reads do not count: a query may wait for a change until its deadline.
+    private void noteFailure(Request request, Outcome outcome) {
+        String cause =
+                switch (outcome) {
+                    case Outcome.Applied _ -> null;
+                    case Outcome.Unknown(String sentence) -> request.isWrite() ? sentence : null;
+                    case Rejected refusal ->
+                            isMoving(refusal)
+                                            || (request.isWrite() && refusal.retry() == Retry.LATER)
+                                    ? refusal.sentence()
+                                    : null;
+                };
+        if (cause != null) {
+            load.refused()
+                    .failed(
+                            request.vshard(),
+                            request.isWrite(),
+                            gateway.scheduler().nanos(),
+                            cause);
+        }
     }
 
     private CompletableFuture<Outcome> route(Duration left, Request request) {

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.core.GroupStatus;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect.ForJournal;
 import dev.quorate.core.NodeEffect.ForMetadata;
@@ -538,6 +539,10 @@ final class NodeParts {
 
     LoadMeter loadMeter() {
         return loadMeter;
+    }
+
+    List<GroupStatus> replicas() {
+        return reactor.groups();
     }
 
     TransactionStatus transactionStatus() {

@@ -17,6 +17,7 @@ import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.VShards;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.peer.Network;
@@ -73,6 +74,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final Sequences sequences;
     private final TransactionClient transactionClient;
     private final Queries queries;
+    private final HealthMonitor health;
 
     private Quorate(NodeParts parts, StateMachineFactory factory) {
         this.parts = parts;
@@ -91,6 +93,10 @@ public final class Quorate implements Cluster, AutoCloseable {
                                 factory,
                                 parts.serviceUpgrade()));
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
+        health =
+                new HealthMonitor(
+                        this, new NodeSampler(this, parts::replicas), parts.loadMeter().refused());
+        health.start();
     }
 
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding
@@ -368,6 +374,13 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// @hidden
     public TransactionStatus transactionStatus() {
         return parts.transactionStatus();
+    }
+
+    /// The source of the cluster's problems.
+    ///
+    /// @hidden
+    public HealthMonitor health() {
+        return health;
     }
 
     /// The load of the whole cluster, which only the leader of group 0 knows; at most seconds old.

@@ -6,6 +6,8 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.health.HealthMonitor;
+import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.QueryPorts;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The client side of a node whose core is stepped by the caller: the routing, retries, backup and
@@ -41,6 +44,7 @@ public final class SteppedNode implements Cluster {
     private final RequestGateway gateway;
     private final JobRunner transactions;
     private final Shards shards;
+    private final LoadMeter load;
     private @Nullable Queries queries;
 
     /// Creates the client side of a node that has just started.
@@ -63,7 +67,7 @@ public final class SteppedNode implements Cluster {
         zero = new MetadataPort(tracker);
         gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "");
         zero.open(gateway);
-        LoadMeter load = new LoadMeter(scheduler.nanos());
+        load = new LoadMeter(scheduler.nanos());
         transactions = new JobRunner(gateway, tracker, load, core);
         shards = new LocalShards(gateway, tracker, load, transactions);
     }
@@ -138,6 +142,14 @@ public final class SteppedNode implements Cluster {
         QueryHost host = new QueryHost(ports, gateway, tracker, zero);
         queries = new Queries(host, snapshots, new QueryOptions());
         return host;
+    }
+
+    /// Starts the health monitor of this node, once, after its queries.
+    public HealthMonitor startHealth(Function<MetadataView, NodeSample> samples) {
+        HealthMonitor monitor =
+                new HealthMonitor(this, () -> samples.apply(zero.view()), load.refused());
+        monitor.start();
+        return monitor;
     }
 
     @Override

@@ -72,6 +72,12 @@ public final class AdminApi {
                     VIEWER,
                     ClusterInfo.class,
                     "State of the node and its cluster, for programs");
+    public static final AdminRoute<NoFields, ProblemsDocument> PROBLEMS =
+            get(
+                    "/v1/problems",
+                    VIEWER,
+                    ProblemsDocument.class,
+                    "Problems of the whole cluster, with remedies");
     public static final AdminRoute<NoFields, VShardsDocument> VSHARDS =
             get("/v1/vshards", VIEWER, VShardsDocument.class, "Group of each vShard");
     public static final AdminRoute<NoFields, TransactionsDocument> TRANSACTIONS =

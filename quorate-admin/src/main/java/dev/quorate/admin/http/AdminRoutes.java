@@ -55,6 +55,9 @@ public record AdminRoutes(
         /// The state for programs.
         ClusterInfo clusterInfo();
 
+        /// The problems of the whole cluster.
+        ProblemsDocument problems();
+
         /// The placement of the vShards.
         VShardsDocument vshards();
 
@@ -94,6 +97,7 @@ public record AdminRoutes(
                 new ConsoleFiles());
         AdminApi.STATUS.serve(rules, views::report);
         AdminApi.CLUSTER_INFO.serve(rules, views::clusterInfo);
+        AdminApi.PROBLEMS.serve(rules, views::problems);
         AdminApi.VSHARDS.serve(rules, views::vshards);
         AdminApi.TRANSACTIONS.serve(rules, views::transactions);
         AdminApi.SLOW_LOG.serve(rules, views::slowLog);

@@ -5,20 +5,20 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.health.StuckTransactions;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.LockStatusQuery;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +37,8 @@ public record TransactionsDocument(
         List<UnfinishedCommit> openCommits,
         List<Long> unanswered,
         List<String> problems) {
-    /// Shorter delays are part of a failover.
-    private static final long STUCK_MILLIS = 3_000;
-
     private static final String IN_DOUBT = "in doubt";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final int NAMED_MAX = 3;
 
     /// A lock on slots of one group.
     ///
@@ -127,7 +123,10 @@ public record TransactionsDocument(
                 waiters,
                 open,
                 unanswered,
-                problemsOf(holders, open));
+                StuckTransactions.problems(StuckTransactions.waits(groups, owners), Instant.now())
+                        .stream()
+                        .map(one -> one.sentence() + " " + one.remedy())
+                        .toList());
     }
 
     private static LockHolder holder(
@@ -162,49 +161,5 @@ public record TransactionsDocument(
 
     private static String name(Attempt attempt) {
         return HexFormat.of().toHexDigits(attempt.id());
-    }
-
-    private static List<String> problemsOf(List<LockHolder> holders, List<UnfinishedCommit> open) {
-        Map<Long, Set<String>> inDoubt = new TreeMap<>();
-        for (LockHolder one : holders) {
-            if (one.state().equals(IN_DOUBT) && one.millis() >= STUCK_MILLIS) {
-                inDoubt.computeIfAbsent(one.home(), _ -> new TreeSet<>()).add(one.transaction());
-            }
-        }
-        Map<Long, Set<String>> undelivered = new TreeMap<>();
-        for (UnfinishedCommit one : open) {
-            if (one.millis() >= STUCK_MILLIS) {
-                one.unfinished()
-                        .forEach(group ->
-                                undelivered
-                                        .computeIfAbsent(group, _ -> new TreeSet<>())
-                                        .add(one.transaction()));
-            }
-        }
-        List<String> problems = new ArrayList<>();
-        inDoubt.forEach((group, names) ->
-                problems.add(
-                        problem(
-                                "Transactions in doubt keep slots locked until group "
-                                        + group
-                                        + " decides",
-                                names)));
-        undelivered.forEach((group, names) ->
-                problems.add(
-                        problem(
-                                "Committed transactions wait until group "
-                                        + group
-                                        + " applies their writes",
-                                names)));
-        return problems;
-    }
-
-    private static String problem(String what, Set<String> names) {
-        return what
-                + ": "
-                + String.join(", ", names.stream().limit(NAMED_MAX).toList())
-                + (names.size() > NAMED_MAX ? " and others" : "")
-                + ". Start or repair the nodes of that group; if its majority is permanently lost,"
-                + " run `quorate recover`.";
     }
 }

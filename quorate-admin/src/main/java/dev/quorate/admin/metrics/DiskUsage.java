@@ -42,7 +42,8 @@ public record DiskUsage(List<Part> parts, long freeBytes) {
                 .sum();
     }
 
-    private static long freeBytes(Path directory) {
+    /// Usable space of the file system with a directory; 0 if it cannot be read.
+    public static long freeBytes(Path directory) {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException unknown) {

@@ -245,6 +245,7 @@ public final class Metrics {
     public static final List<Metric> OF_NODE =
             Stream.of(
                             NODE,
+                            ProblemMetrics.ALL,
                             GROUPS,
                             CheckMetrics.ALL,
                             REQUESTS,

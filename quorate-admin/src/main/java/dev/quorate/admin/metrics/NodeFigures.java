@@ -5,6 +5,7 @@ import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.node.coordination.ReplicaChecks;
+import dev.quorate.node.health.ProblemList;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.LinkStats;
 import java.time.Instant;
@@ -27,7 +28,9 @@ public record NodeFigures(
         List<ReplicaChecks.GroupReport> checks,
         TransactionStatus transactions,
         QueryStatus queries,
-        @Nullable Instant certificateEnd) {
+        @Nullable Instant certificateEnd,
+        ProblemList problems,
+        @Nullable Instant lastBackup) {
     public NodeFigures {
         links = List.copyOf(links);
     }

@@ -361,6 +361,11 @@ class AdminServerTest {
 
     private static final class FixedViews implements AdminRoutes.Views {
         @Override
+        public ProblemsDocument problems() {
+            return new ProblemsDocument(List.of(), 1, 1, List.of());
+        }
+
+        @Override
         public NodeReport report() {
             throw new IllegalStateException("not used in this test");
         }

@@ -44,15 +44,18 @@ public final class BuiltInQueries {
     /// The name of the function that cancels the query with an id, and returns 1 if there was one.
     public static final String CANCEL = "quorate.cancel";
 
+    /// The name of the function that returns the health report of a node.
+    public static final String HEALTH = "quorate.health";
+
     /// The format of the replies of [#LIST].
     public static final Codec<List<QueryStatus.Running>> RUNNING =
             Formats.of(BuiltInQueries::write, BuiltInQueries::read);
 
     private BuiltInQueries() {}
 
-    /// These two must work on a node that has too many queries.
+    /// These must work on a node that has too many queries.
     static boolean isForOperators(String name) {
-        return name.equals(LIST) || name.equals(CANCEL);
+        return name.equals(LIST) || name.equals(CANCEL) || name.equals(HEALTH);
     }
 
     private record OnHost<P>(String name, Codec<P> results, LongFunction<P> body)

@@ -136,7 +136,7 @@ public final class QueryHost {
         }
         RunningQuery query = new RunningQuery(this, nextId(), name, options, deadlineNanos);
         running.put(query.id(), query);
-        count(Event.QUERY, 1);
+        count(Event.QUERY, name.equals(BuiltInQueries.HEALTH) ? 0 : 1);
         return query;
     }
 

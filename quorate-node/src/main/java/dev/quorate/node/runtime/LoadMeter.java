@@ -32,6 +32,7 @@ public final class LoadMeter {
     private static final int WIDTH = BUCKETS + DURATIONS;
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(VShardId.COUNT * WIDTH);
+    private final RefusedShards refused = new RefusedShards();
     private long sinceNanos;
     private long reports;
     private Map<GroupId, Long> workedBefore = Map.of();
@@ -41,10 +42,16 @@ public final class LoadMeter {
         sinceNanos = nowNanos;
     }
 
+    /// The vShards whose requests fail.
+    public RefusedShards refused() {
+        return refused;
+    }
+
     /// Counts an answered request.
     ///
     /// @param nanos from the call to the answer
     public void answered(VShardId vshard, boolean isWrite, int bytes, long nanos) {
+        refused.served(vshard, isWrite);
         int at = vshard.value() * WIDTH;
         int bucket = Arrays.binarySearch(DurationRecorder.BOUNDS_NANOS, nanos);
         counts.getAndIncrement(at + (isWrite ? WRITES : READS));

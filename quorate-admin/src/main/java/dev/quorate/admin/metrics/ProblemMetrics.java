@@ -1,0 +1,59 @@
+package dev.quorate.admin.metrics;
+
+import dev.quorate.admin.metrics.Metric.Kind;
+import dev.quorate.admin.metrics.Metric.Sample;
+import dev.quorate.node.health.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The metrics from the list of problems. Every node reports those of the whole cluster.
+final class ProblemMetrics {
+    static final List<Metric> ALL =
+            List.of(
+                    new Metric(
+                            "quorate_problems",
+                            Kind.GAUGE,
+                            List.of("kind", "severity"),
+                            "Problems of the whole cluster, as `quorate health` lists them.",
+                            ProblemMetrics::counts),
+                    new Metric(
+                            "quorate_tls_expiration_timestamp_seconds",
+                            Kind.GAUGE,
+                            List.of("certificate"),
+                            "When each certificate of this node expires, as Unix time: links, ca,"
+                                    + " and those in settings.",
+                            from ->
+                                    from.problems().reports().stream()
+                                            .limit(1)
+                                            .flatMap(own -> own.host().certificates().stream())
+                                            .map(one -> Sample.of(one.endSeconds(), one.name()))
+                                            .toList()),
+                    new Metric(
+                            "quorate_backup_last_success_timestamp_seconds",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Time of the cluster's last good backup, as Unix time; absent without"
+                                    + " one.",
+                            from ->
+                                    Stream.ofNullable(from.lastBackup())
+                                            .map(last -> Sample.of(last.getEpochSecond()))
+                                            .toList()));
+
+    private ProblemMetrics() {}
+
+    /// Also the zeros, so that the series of a solved problem does not vanish.
+    private static List<Sample> counts(NodeFigures from) {
+        List<Sample> samples = new ArrayList<>();
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            for (Problem.Severity severity : Problem.Severity.values()) {
+                long count =
+                        from.problems().problems().stream()
+                                .filter(one -> one.kind() == kind && one.severity() == severity)
+                                .count();
+                samples.add(Sample.of(count, kind.label(), severity.label()));
+            }
+        }
+        return samples;
+    }
+}

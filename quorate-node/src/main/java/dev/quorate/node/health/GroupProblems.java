@@ -1,0 +1,271 @@
+package dev.quorate.node.health;
+
+import dev.quorate.check.CheckTable;
+import dev.quorate.check.Mismatch;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.placement.Placement;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Member;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The problems of groups, their replicas and their moves. Pure.
+final class GroupProblems {
+    /// Shorter times without a leader are part of an election.
+    private static final long ELECTION_MILLIS = 3_000;
+
+    private static final long STALL_MILLIS = 10_000;
+    private static final long MOVE_MILLIS = 600_000;
+
+    private final Evidence evidence;
+    private final MetadataView metadata;
+    private final Map<GroupId, List<Hosted>> hosted = new HashMap<>();
+    private final Map<Finding, List<GroupId>> groups = new LinkedHashMap<>();
+    private final Map<Finding, Long> millis = new HashMap<>();
+
+    private record Hosted(HealthReport host, HealthReport.Replica replica) {}
+
+    /// A problem without its groups, so that equal ones become one.
+    ///
+    /// @param closes whether clients cannot use the groups
+    private record Finding(
+            Kind kind, boolean isCritical, boolean closes, String text, String remedy) {}
+
+    private GroupProblems(Evidence evidence) {
+        this.evidence = evidence;
+        metadata = evidence.metadata();
+        for (HealthReport report : evidence.reports()) {
+            for (HealthReport.Replica replica : report.replicas()) {
+                hosted.computeIfAbsent(new GroupId(replica.group()), _ -> new ArrayList<>())
+                        .add(new Hosted(report, replica));
+            }
+        }
+    }
+
+    static List<Problem> of(Evidence evidence) {
+        GroupProblems rules = new GroupProblems(evidence);
+        List<Problem> all = new ArrayList<>();
+        CheckTable checks = new CheckTable(evidence.metadata());
+        for (GroupInfo group : evidence.metadata().routing().groups()) {
+            GroupId id = group.id();
+            rules.judgeVoters(group);
+            rules.judgeMoves(id);
+            List<Mismatch> found = checks.record(id).mismatches();
+            if (!found.isEmpty()) {
+                all.add(
+                        Kind.REPLICAS_DIFFER
+                                .critical(
+                                        id,
+                                        "The " + Mismatch.message(id, found) + ".",
+                                        "See `quorate check`, which can repair them.")
+                                .begunAt(evidence.since(Symptoms.Kind.MISMATCH, id.value())));
+            }
+        }
+        rules.groups.forEach((finding, ids) -> all.add(rules.problem(finding, ids)));
+        return all;
+    }
+
+    /// Number of voters that a group should have. A cluster that never had enough nodes for its
+    /// replication factor is small on purpose.
+    static int wanted(MetadataView metadata, GroupInfo group) {
+        int factor = Placement.replicationFactor(metadata);
+        int everJoined = metadata.topology().nodes().size() + metadata.topology().removed().size();
+        return group.id().equals(GroupId.METADATA) || everJoined < factor ? 1 : factor;
+    }
+
+    private void judgeVoters(GroupInfo group) {
+        GroupId id = group.id();
+        List<Hosted> replicas = hosted.getOrDefault(id, List.of());
+        // group 0 has the voters as last reported, and may have lost its own quorum since
+        List<NodeId> voters =
+                replicas.stream()
+                        .map(Hosted::replica)
+                        .filter(one -> !one.voters().isEmpty() && one.leads())
+                        .findFirst()
+                        .map(one -> one.voters().stream().map(NodeId::new).toList())
+                        .orElse(group.voters().stream().map(Member::node).toList());
+        List<NodeId> missing =
+                voters.stream()
+                        .filter(node -> evidence.isDown(node) || hasStopped(replicas, node))
+                        .sorted()
+                        .toList();
+        int running = voters.size() - missing.size();
+        int spare = running - voters.size() / 2 - 1;
+        List<Long> ages =
+                missing.stream()
+                        .map(node ->
+                                Math.max(
+                                        evidence.millisOf(Symptoms.Kind.UNREACHABLE, node.value()),
+                                        hasStopped(replicas, node)
+                                                ? evidence.millisOf(
+                                                        Symptoms.Kind.STOPPED, id.value())
+                                                : -1))
+                        .sorted(Comparator.reverseOrder())
+                        .toList();
+        judgeReplicas(id, replicas, spare >= 0);
+        if (spare < 0) {
+            add(
+                    id,
+                    ages.isEmpty() ? -1 : ages.get(ages.size() + spare),
+                    new Finding(
+                            Kind.QUORUM_LOST,
+                            true,
+                            true,
+                            "only %d of %d replicas run, too few to go on; missing: %s"
+                                    .formatted(running, voters.size(), Evidence.names(missing)),
+                            "Start the missing nodes. If they are permanently lost, stop the others"
+                                    + " and run `quorate recover`."));
+            return;
+        }
+        // a node that has not answered may lead, as long as those that have see a leader
+        long leaderless =
+                evidence.reports().stream()
+                                .anyMatch(report ->
+                                        report.millisOf(Symptoms.Kind.LEADERLESS, id.value()) < 0)
+                        ? -1
+                        : evidence.millisOf(Symptoms.Kind.LEADERLESS, id.value());
+        if (leaderless >= ELECTION_MILLIS) {
+            add(
+                    id,
+                    leaderless,
+                    new Finding(
+                            Kind.NO_LEADER,
+                            true,
+                            true,
+                            "no leader is elected, although enough replicas run",
+                            "Check the links and disks of their nodes, and see their logs."));
+        }
+        int wanted = Math.max(voters.size(), wanted(metadata, group));
+        if (running < wanted) {
+            add(
+                    id,
+                    ages.isEmpty()
+                            ? evidence.millisOf(Symptoms.Kind.SHORT, id.value())
+                            : ages.getFirst(),
+                    new Finding(
+                            Kind.REPLICAS_MISSING,
+                            running == 1,
+                            false,
+                            "only %d of %d replicas run%s"
+                                    .formatted(
+                                            running,
+                                            wanted,
+                                            spare == 0 ? "; another failure stops them" : ""),
+                            missing.isEmpty()
+                                    ? "Join nodes until there are %d; they get replicas automatically. `quorate why` shows what prevents that."
+                                            .formatted(wanted)
+                                    : "Start or replace " + Evidence.names(missing) + "."));
+        }
+    }
+
+    private static boolean hasStopped(List<Hosted> replicas, NodeId node) {
+        return replicas.stream()
+                .anyMatch(one ->
+                        one.host().node() == node.value() && !one.replica().trouble().isEmpty());
+    }
+
+    private void judgeReplicas(GroupId id, List<Hosted> replicas, boolean hasQuorum) {
+        for (Hosted one : replicas) {
+            NodeId node = one.host().id();
+            long unapplied = one.host().millisOf(Symptoms.Kind.UNAPPLIED, id.value());
+            if (!one.replica().trouble().isEmpty()) {
+                add(
+                        id,
+                        one.host().millisOf(Symptoms.Kind.STOPPED, id.value()),
+                        new Finding(
+                                Kind.REPLICA_STOPPED,
+                                false,
+                                false,
+                                "the replica on %s has stopped: %s"
+                                        .formatted(node, one.replica().trouble()),
+                                "See that node's log, and \"Problems with data\" in the"
+                                        + " troubleshooting guide."));
+            } else if (hasQuorum && unapplied >= STALL_MILLIS) {
+                boolean leads = one.replica().leads();
+                add(
+                        id,
+                        unapplied,
+                        new Finding(
+                                leads ? Kind.VSHARDS_UNSERVED : Kind.REPLICA_STOPPED,
+                                leads,
+                                leads,
+                                "the %s on %s applies no entries"
+                                        .formatted(leads ? "leader" : "replica", node),
+                                "Check the disks and links of the group's nodes, and `quorate"
+                                        + " slowlog` for a long command."));
+            }
+        }
+    }
+
+    private void judgeMoves(GroupId id) {
+        long replica = evidence.millisOf(Symptoms.Kind.REPLICA_MOVE, id.value());
+        if (replica >= MOVE_MILLIS) {
+            add(
+                    id,
+                    replica,
+                    new Finding(
+                            Kind.MOVE_STUCK,
+                            false,
+                            false,
+                            "the move of a replica stays in one phase",
+                            "A large copy may need this long. Otherwise repair the target node, or"
+                                    + " run `quorate groups abort`."));
+        }
+        long vshards = evidence.millisOf(Symptoms.Kind.VSHARD_MOVES, id.value());
+        if (vshards >= MOVE_MILLIS) {
+            add(
+                    id,
+                    vshards,
+                    new Finding(
+                            Kind.MOVE_STUCK,
+                            false,
+                            false,
+                            "no move of a vShard to another group ends",
+                            "See `quorate groups` and `quorate transactions`; `quorate groups"
+                                    + " cancel` ends the moves."));
+        }
+    }
+
+    private void add(GroupId group, long age, Finding finding) {
+        groups.computeIfAbsent(finding, _ -> new ArrayList<>()).add(group);
+        millis.merge(finding, age, Math::max);
+    }
+
+    private Problem problem(Finding finding, List<GroupId> ids) {
+        VShardSet closed = finding.closes() ? vshardsOf(Set.copyOf(ids)) : VShardSet.NONE;
+        String names = Evidence.names(ids);
+        String effect =
+                closed.isEmpty()
+                        ? ""
+                        : " Clients cannot use %d of %d vShards."
+                                .formatted(closed.size(), VShardId.COUNT);
+        return finding.kind()
+                .warning(
+                        names,
+                        "In %s, %s.%s".formatted(names, finding.text(), effect),
+                        finding.remedy())
+                .criticalIf(finding.isCritical())
+                .begunAt(evidence.ago(millis.getOrDefault(finding, -1L)))
+                .closing(closed);
+    }
+
+    private VShardSet vshardsOf(Set<GroupId> ids) {
+        return VShardSet.of(
+                VShardId.all().stream()
+                        .filter(vshard -> {
+                            GroupId owner = metadata.routing().groupOf(vshard);
+                            return owner != null && ids.contains(owner);
+                        })
+                        .toList());
+    }
+}

@@ -1,0 +1,202 @@
+package dev.quorate.node.health;
+
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Json;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.query.BuiltInQueries;
+import dev.quorate.node.runtime.RefusedShards;
+import dev.quorate.query.Budget;
+import dev.quorate.query.Formats;
+import dev.quorate.query.NodeOperation;
+import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches one node, answers the other nodes' requests for its report, and gathers theirs.
+/// Thread-safe.
+public final class HealthMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration DEADLINE = Duration.ofSeconds(2);
+    private static final Duration AGE_MAX = Duration.ofSeconds(3);
+
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private final Supplier<NodeSample> samples;
+    private final RefusedShards refused;
+    private final long startedNanos;
+    private final Symptoms symptoms = new Symptoms();
+    private final Operation operation = new Operation();
+    private final AtomicReference<@Nullable Gathering> latest = new AtomicReference<>();
+    private volatile HostFacts.Source host = () -> HostFacts.NONE;
+
+    private record Gathering(long begunNanos, CompletableFuture<ProblemList> list) {}
+
+    /// Creating the codec takes time, which a start should not spend.
+    private static final class Format {
+        static final Codec<HealthReport> REPORTS = Json.codec(HealthReport.class);
+    }
+
+    private final class Operation implements NodeOperation<Long, Bytes> {
+        @Override
+        public String name() {
+            return BuiltInQueries.HEALTH;
+        }
+
+        @Override
+        public Codec<Long> requests() {
+            return Formats.LONG;
+        }
+
+        @Override
+        public Codec<Bytes> results() {
+            return Formats.BYTES;
+        }
+
+        @Override
+        public Bytes run(Long request, Budget budget) {
+            return Format.REPORTS.encode(report(samples.get()));
+        }
+    }
+
+    /// Creates the monitor of a node whose queries have started.
+    public HealthMonitor(Cluster cluster, Supplier<NodeSample> samples, RefusedShards refused) {
+        this.cluster = cluster;
+        this.samples = samples;
+        this.refused = refused;
+        scheduler = cluster.scheduler();
+        startedNanos = scheduler.nanos();
+    }
+
+    /// Answers other nodes, and samples this one until it stops.
+    public void start() {
+        Objects.requireNonNull(cluster.queries()).register(operation);
+        sampleLater();
+    }
+
+    private void sampleLater() {
+        scheduler.after(
+                SAMPLE_INTERVAL.toNanos(),
+                () -> {
+                    if (cluster.shards().isOpen()) {
+                        sampleLater();
+                        observe(samples.get(), host.jobs());
+                    }
+                });
+    }
+
+    /// Sets the source of what only the program around the node has.
+    public void host(HostFacts.Source source) {
+        host = source;
+    }
+
+    private synchronized List<Symptoms.Lasting> observe(NodeSample sample, HostFacts.Jobs jobs) {
+        return symptoms.update(scheduler.nanos(), sample, cluster.view(), jobs);
+    }
+
+    private HealthReport report(NodeSample sample) {
+        ClusterView view = cluster.view();
+        HostFacts facts = host.facts();
+        long now = scheduler.nanos();
+        return new HealthReport(
+                view.self().value(),
+                sample.state(),
+                Duration.ofNanos(now - startedNanos).toSeconds(),
+                sample.troubles(),
+                sample.replicas(),
+                observe(sample, facts.jobs()),
+                refused.lasting(now).stream()
+                        .map(one ->
+                                new HealthReport.Refusal(
+                                        one.vshard().value(),
+                                        (now - one.firstNanos()) / 1_000_000,
+                                        one.cause()))
+                        .toList(),
+                StuckTransactions.waits(sample.locks(), view.groupOfVShard()),
+                facts.with(sample.certificates()));
+    }
+
+    /// The problems of the cluster, at most three seconds old. Blocks for two seconds if a linked
+    /// node does not answer.
+    public ProblemList problems() {
+        return problems(AGE_MAX);
+    }
+
+    /// The same with another maximum age. Concurrent callers share one round of requests.
+    public ProblemList problems(Duration ageMax) {
+        Gathering own = new Gathering(scheduler.nanos(), new CompletableFuture<>());
+        Gathering used =
+                Objects.requireNonNull(
+                        latest.updateAndGet(last ->
+                                last != null
+                                                && own.begunNanos() - last.begunNanos()
+                                                        < ageMax.toNanos()
+                                        ? last
+                                        : own));
+        if (used.equals(own)) {
+            try {
+                own.list().complete(gather());
+            } catch (RuntimeException | Error failure) {
+                own.list().completeExceptionally(failure);
+                throw failure;
+            }
+        }
+        return scheduler.join(used.list());
+    }
+
+    private ProblemList gather() {
+        NodeSample before = samples.get();
+        NodeId self = cluster.view().self();
+        List<HealthReport> reports =
+                ask(
+                        before.metadata().topology().nodes().stream()
+                                .map(NodeInfo::id)
+                                .filter(node ->
+                                        !node.equals(self) && !before.unreachable().contains(node))
+                                .toList());
+        NodeSample sample = samples.get();
+        reports.addFirst(report(sample));
+        Instant now = Instant.ofEpochMilli(scheduler.wallMicros() / 1_000);
+        return new ProblemList(
+                ProblemRules.of(sample.metadata(), reports, now),
+                Math.max(reports.size(), sample.metadata().topology().nodes().size()),
+                reports);
+    }
+
+    private List<HealthReport> ask(List<NodeId> nodes) {
+        List<HealthReport> reports = new ArrayList<>();
+        if (nodes.isEmpty() || cluster.version() < ClusterVersion.V4) {
+            return reports;
+        }
+        try {
+            Objects.requireNonNull(cluster.queries())
+                    .within(DEADLINE)
+                    .callEach(nodes, operation, 0L)
+                    .forEach((node, bytes) -> {
+                        try {
+                            reports.add(Format.REPORTS.decode(bytes));
+                        } catch (RuntimeException unreadable) {
+                            LOG.warn("Health report of {} cannot be read", node, unreadable);
+                        }
+                    });
+        } catch (RejectedException _) {
+            // this node stops; the list shows that the others have not answered
+        }
+        return reports;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorate.node.health;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What the program around a node adds to its [HealthReport].
+///
+/// @param build empty if it is not known
+/// @param diskFreeBytes -1 if it is not known
+/// @param security settings that should be equal on all nodes that have them; never a secret
+public record HostFacts(
+        String build,
+        long diskFreeBytes,
+        List<Expiry> certificates,
+        List<Guard> security,
+        Jobs jobs) {
+    /// Of a node without an admin interface.
+    public static final HostFacts NONE = new HostFacts("", -1, List.of(), List.of(), Jobs.NONE);
+
+    /// The end of a certificate, in seconds since the epoch.
+    ///
+    /// @param name [#LINKS], [#CA], or the setting that names its file
+    /// @param warnSeconds from when on it is a problem
+    public record Expiry(String name, long warnSeconds, long endSeconds) {
+        public static final String LINKS = "links";
+        public static final String CA = "ca";
+
+        /// A certificate that an operator must replace: a problem in its last two weeks.
+        public static Expiry of(String name, X509Certificate certificate) {
+            long end = certificate.getNotAfter().toInstant().getEpochSecond();
+            return new Expiry(name, end - Duration.ofDays(14).toSeconds(), end);
+        }
+    }
+
+    /// A security setting.
+    public record Guard(String setting, String value) {}
+
+    /// Backups, restores and the archive on this node.
+    ///
+    /// @param backupFailure why the last backup has failed; empty if it has not
+    /// @param archiveProblem why the archive does not proceed; empty if it does
+    public record Jobs(
+            String backupFailure,
+            boolean restores,
+            boolean archives,
+            long archiveLagSeconds,
+            String archiveProblem) {
+        public static final Jobs NONE = new Jobs("", false, false, 0, "");
+    }
+
+    /// The source of the facts. Called from any thread.
+    public interface Source {
+        /// May read files.
+        HostFacts facts();
+
+        /// Called each second.
+        default Jobs jobs() {
+            return facts().jobs();
+        }
+    }
+
+    HostFacts with(List<Expiry> further) {
+        return new HostFacts(
+                build,
+                diskFreeBytes,
+                Stream.concat(further.stream(), certificates.stream()).toList(),
+                security,
+                jobs);
+    }
+}

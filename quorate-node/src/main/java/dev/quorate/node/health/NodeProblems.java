@@ -1,0 +1,179 @@
+package dev.quorate.node.health;
+
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The problems of nodes, their links, disks, certificates and settings. Pure.
+final class NodeProblems {
+    private static final long FREE_BYTES_MIN = 10_000_000_000L;
+
+    /// Longer than a node needs to link to all others after its start.
+    private static final long LINK_MILLIS = 10_000;
+
+    private NodeProblems() {}
+
+    static List<Problem> of(Evidence evidence) {
+        List<Problem> all = new ArrayList<>();
+        for (NodeInfo node : evidence.metadata().topology().nodes()) {
+            NodeId id = node.id();
+            if (evidence.isDown(id)) {
+                all.add(
+                        Kind.NODE_DOWN
+                                .warning(
+                                        id,
+                                        "Node %d is down, or %s cannot reach it."
+                                                .formatted(id.value(), evidence.own().id()),
+                                        "Start it, or repair its network. If it will not return, run `quorate nodes remove %d` and join a new node."
+                                                .formatted(id.value()))
+                                .begunAt(evidence.since(Symptoms.Kind.UNREACHABLE, id.value())));
+            } else if (!evidence.hasAnswered(id)
+                    && evidence.metadata().version() >= ClusterVersion.V4) {
+                all.add(
+                        Kind.NODE_SILENT.warning(
+                                id,
+                                "Node %d has a link, but has not reported its state in time."
+                                        .formatted(id.value()),
+                                "Check its CPU, memory and log."));
+            }
+        }
+        for (HealthReport report : evidence.reports()) {
+            addOwn(evidence, report, all);
+            report.host().certificates().stream()
+                    .filter(one -> evidence.now().getEpochSecond() >= one.warnSeconds())
+                    .filter(one ->
+                            !one.name().equals(HostFacts.Expiry.CA)
+                                    || report.node() == evidence.own().node())
+                    .forEach(one -> all.add(expiry(report.id(), one, evidence.now())));
+        }
+        addDifferences(evidence, all);
+        return all;
+    }
+
+    private static void addOwn(Evidence evidence, HealthReport report, List<Problem> all) {
+        NodeId id = report.id();
+        for (String trouble : report.troubles()) {
+            all.add(
+                    Kind.NODE_DEGRADED
+                            .warning(
+                                    id,
+                                    "Node %d is degraded: %s.".formatted(id.value(), trouble),
+                                    "See its log, and `quorate status` on that node.")
+                            .begunAt(evidence.ago(report.millisOf(Symptoms.Kind.DEGRADED, 0))));
+        }
+        for (HealthReport other : evidence.reports()) {
+            long millis = report.millisOf(Symptoms.Kind.UNREACHABLE, other.node());
+            if (millis >= LINK_MILLIS) {
+                all.add(
+                        Kind.LINK_DOWN
+                                .warning(
+                                        id,
+                                        "%s cannot reach %s, although both run."
+                                                .formatted(id, other.id()),
+                                        "Check the network and the firewall between their link"
+                                                + " addresses.")
+                                .begunAt(evidence.ago(millis)));
+            }
+        }
+        long free = report.host().diskFreeBytes();
+        if (free >= 0 && free < FREE_BYTES_MIN) {
+            all.add(
+                    Kind.DISK_LOW
+                            .warning(
+                                    id,
+                                    String.format(
+                                            Locale.ROOT,
+                                            "Node %d has %.1f GB of free disk space.",
+                                            id.value(),
+                                            free / 1e9),
+                                    "Free some space, or enlarge the disk.")
+                            .criticalIf(free < FREE_BYTES_MIN / 10));
+        }
+    }
+
+    private static Problem expiry(NodeId node, HostFacts.Expiry certificate, Instant now) {
+        Instant end = Instant.ofEpochSecond(certificate.endSeconds());
+        String ends = (end.isAfter(now) ? "ends at " : "has ended at ") + end + ".";
+        Problem problem =
+                switch (certificate.name()) {
+                    case HostFacts.Expiry.CA ->
+                            Kind.CERTIFICATE_EXPIRES.warning(
+                                    "cluster",
+                                    "The certificate of the cluster's CA " + ends,
+                                    "Replace the CA: see `quorate cert --help`.");
+                    case HostFacts.Expiry.LINKS ->
+                            Kind.CERTIFICATE_EXPIRES.warning(
+                                    node,
+                                    "The certificate of node %d is not renewed; it %s"
+                                            .formatted(node.value(), ends),
+                                    "Run `quorate cert renew` on that node, which shows the"
+                                            + " cause.");
+                    default ->
+                            Kind.CERTIFICATE_EXPIRES.warning(
+                                    node,
+                                    "The certificate in %s of node %d %s"
+                                            .formatted(certificate.name(), node.value(), ends),
+                                    certificate.name().startsWith("admin.")
+                                            ? "Replace the file, and restart the node."
+                                            : "Replace the file; the node loads it without a"
+                                                    + " restart.");
+                };
+        return problem.criticalIf(end.isBefore(now.plus(Duration.ofDays(1))))
+                .begunAt(Instant.ofEpochSecond(certificate.warnSeconds()));
+    }
+
+    private static void addDifferences(Evidence evidence, List<Problem> all) {
+        Map<String, List<NodeId>> builds = new TreeMap<>();
+        Map<String, Map<String, List<NodeId>>> guards = new TreeMap<>();
+        for (HealthReport report : evidence.reports()) {
+            if (!report.host().build().isEmpty()) {
+                builds.computeIfAbsent(report.host().build(), _ -> new ArrayList<>())
+                        .add(report.id());
+            }
+            for (HostFacts.Guard guard : report.host().security()) {
+                guards.computeIfAbsent(guard.setting(), _ -> new TreeMap<>())
+                        .computeIfAbsent(guard.value(), _ -> new ArrayList<>())
+                        .add(report.id());
+            }
+        }
+        if (builds.size() > 1) {
+            all.add(
+                    Kind.BUILDS_DIFFER.warning(
+                            "cluster",
+                            "The nodes have different builds: " + sides(builds) + ".",
+                            "Complete the rolling upgrade."));
+        }
+        guards.forEach((setting, values) -> {
+            if (values.size() > 1) {
+                // Redis clients are redirected to every node
+                all.add(
+                        Kind.SECURITY_DIFFERS
+                                .warning(
+                                        setting,
+                                        "The nodes differ in %s: %s."
+                                                .formatted(setting, sides(values)),
+                                        "Give all nodes the same security settings, and restart"
+                                                + " those that you change.")
+                                .criticalIf(setting.startsWith("redis.")));
+            }
+        });
+    }
+
+    private static String sides(Map<String, List<NodeId>> values) {
+        return values.entrySet().stream()
+                .map(one ->
+                        one.getKey()
+                                + " on "
+                                + Evidence.names(one.getValue().stream().sorted().toList()))
+                .collect(Collectors.joining("; "));
+    }
+}

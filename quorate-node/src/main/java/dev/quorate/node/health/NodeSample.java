@@ -1,0 +1,19 @@
+package dev.quorate.node.health;
+
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.types.NodeId;
+import java.util.List;
+
+/// The state of a node at one instant, from which its [HealthReport] is made.
+///
+/// @param unreachable other nodes without a link, or that the failure detector considers gone
+/// @param certificates of the links and the CA
+public record NodeSample(
+        MetadataView metadata,
+        String state,
+        List<String> troubles,
+        List<NodeId> unreachable,
+        List<HealthReport.Replica> replicas,
+        List<TransactionStatus.Group> locks,
+        List<HostFacts.Expiry> certificates) {}

@@ -2,6 +2,46 @@
 groups:
   - name: quorate
     rules:
+      - alert: QuorateNodeDown
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"node-down|node-silent|link-down"}) > 0
+        for: 1m
+        annotations: {summary: "A node is down or cut off: run quorate health"}
+      - alert: QuorateUnavailable
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"quorum-lost|no-leader|vshards-unserved"}) > 0
+        for: 1m
+        annotations: {summary: "Clients cannot use some vShards: run quorate health"}
+      - alert: QuorateReplicasMissing
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped"}) > 0
+        for: 5m
+        annotations: {summary: "Groups lack replicas: run quorate health"}
+      - alert: QuorateOperationStuck
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"restore-incomplete|move-stuck"}) > 0
+        for: 5m
+        annotations: {summary: "A restore or a move has not ended: run quorate health"}
+      - alert: QuorateBackups
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
+        for: 5m
+        annotations: {summary: "Backups or the archive do not work: run quorate health"}
+      - alert: QuorateSecurity
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"certificate-expires|security-differs"}) > 0
+        for: 5m
+        annotations: {summary: "A certificate expires, or security settings differ: run quorate health"}
+      - alert: QuorateBuildsDiffer
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"builds-differ"}) > 0
+        for: 6h
+        annotations: {summary: "A rolling upgrade is incomplete: run quorate health"}
+      - alert: QuorateNodeNotScraped
+        expr: up == 0 and on (job) max_over_time(quorate_ready[1d]) >= 0
+        for: 1m
+        annotations: {summary: "{{ $labels.instance }} does not answer Prometheus"}
+      - alert: QuorateNodeVanished
+        expr: max by (job, instance) (max_over_time(quorate_ready[1h])) unless on (job, instance) up
+        for: 5m
+        annotations: {summary: "{{ $labels.instance }} is no target of Prometheus any more"}
+      - alert: QuorateNoMetrics
+        expr: absent(quorate_ready)
+        for: 5m
+        annotations: {summary: "No node of Quorate has metrics"}
       - alert: QuorateNodeNotReady
         expr: quorate_ready == 0
         for: 1m

@@ -11,6 +11,7 @@ import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvCounters;
 import dev.quorate.kv.client.SlowLog;
 import dev.quorate.node.WriteTimes;
+import dev.quorate.node.health.HostFacts;
 import dev.quorate.recovery.GroupFinding.State;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -27,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param listener null on a node without one
 /// @param traces null on a node that exports none
-record RedisReports(@Nullable RedisListener listener, @Nullable TraceExporter traces)
+/// @param guards null if they are not known
+record RedisReports(
+        @Nullable RedisListener listener,
+        @Nullable TraceExporter traces,
+        @Nullable ListenerSecurity guards)
         implements ClientListener {
     private Optional<KvServer> server() {
         return Optional.ofNullable(listener == null ? null : listener.server());
@@ -90,6 +95,16 @@ record RedisReports(@Nullable RedisListener listener, @Nullable TraceExporter tr
 
     private static long micros(Duration time) {
         return time.toNanos() / 1_000;
+    }
+
+    @Override
+    public List<HostFacts.Expiry> certificates() {
+        return guards == null ? List.of() : guards.certificates();
+    }
+
+    @Override
+    public List<HostFacts.Guard> security() {
+        return guards == null ? List.of() : guards.guards();
     }
 
     @Override

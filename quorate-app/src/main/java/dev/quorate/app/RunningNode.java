@@ -179,7 +179,8 @@ public final class RunningNode implements AutoCloseable {
                         config.directory(),
                         address(config.doors().admin()),
                         secure(config),
-                        new RedisReports(redis, traces));
+                        new RedisReports(
+                                redis, traces, new ListenerSecurity(config, redis != null)));
         parts.push(started);
         return started;
     }

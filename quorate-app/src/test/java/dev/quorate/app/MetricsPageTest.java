@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.metrics.Metric;
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metrics;
+import dev.quorate.node.health.Problem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The register of metrics, and the table generated from it.
 class MetricsPageTest {
-    private static final List<Metric> ALL = Metrics.all(new RedisReports(null, null).metrics());
+    private static final List<Metric> ALL =
+            Metrics.all(new RedisReports(null, null, null).metrics());
     private static final Path PAGE = Path.of("..", "docs", "operations", "metrics.md");
 
     /// Units and derived figures that Prometheus's conventions replace by base units.
@@ -67,6 +72,40 @@ class MetricsPageTest {
                     .hasSizeGreaterThan(5)
                     .allSatisfy(found -> assertThat(known).contains(found.group()));
         }
+    }
+
+    @Test
+    void everyKindOfProblemHasAnAlert() throws IOException {
+        String alerts = Files.readString(Path.of("..", "deploy", "prometheus-alerts.yaml"));
+        Set<Problem.Kind> withOwnMetric =
+                Set.of(
+                        Problem.Kind.NODE_DEGRADED,
+                        Problem.Kind.REPLICAS_DIFFER,
+                        Problem.Kind.TRANSACTIONS_IN_DOUBT,
+                        Problem.Kind.DISK_LOW);
+        String page = Files.readString(PAGE.resolveSibling("troubleshooting.md"));
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            assertThat(page).contains("`" + kind.label() + "`");
+            assertThat(alerts.contains(kind.label()))
+                    .as(kind.label())
+                    .isNotEqualTo(withOwnMetric.contains(kind));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void alertsFireInTheStatesOfTheirTests() throws Exception {
+        Process promtool =
+                new ProcessBuilder(
+                                "promtool",
+                                "test",
+                                "rules",
+                                "../deploy/prometheus-alerts.test.yaml")
+                        .redirectErrorStream(true)
+                        .start();
+        String output =
+                new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
     }
 
     @Test

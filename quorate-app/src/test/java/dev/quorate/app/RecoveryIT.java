@@ -32,6 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 
 /// Two of three nodes are gone for ever; the third continues alone, and a new one joins.
@@ -50,6 +53,8 @@ class RecoveryIT {
             loseTwoNodes(fleet);
             recover(fleet.home(3));
             fleet.start(3);
+            awaitProblems(
+                    fleet, "replicas-missing, critical", "In g1, g2, only 1 of 3 replicas run");
             try (JedisCluster jedis = fleet.jedis()) {
                 for (int i = 0; i < KEYS; i++) {
                     assertThat(jedis.get("kept:" + i)).isEqualTo("v" + i);
@@ -67,15 +72,58 @@ class RecoveryIT {
                 jedis.set("kept:" + i, "v" + i);
             }
             await("node 3 has all writes").atMost(TIMEOUT).until(() -> hasAll(fleet, 3));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(
+                                            fleet.run(3, "health")
+                                                    .out()
+                                                    .lines()
+                                                    .filter(line ->
+                                                            line.startsWith("  ")
+                                                                            && !line.contains(
+                                                                                    "disk-low")
+                                                                    || line.startsWith("note:")))
+                                    .isEmpty());
             try (Load load = new Load(jedis, "more:", 4)) {
                 load.awaitMore(100);
                 fleet.kill(1);
                 fleet.kill(2);
             }
         }
+        theLostQuorumIsExplained(fleet);
         FileTree.delete(fleet.home(1));
         fleet.kill(3);
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();
+    }
+
+    private static void theLostQuorumIsExplained(Fleet fleet) {
+        awaitProblems(
+                fleet,
+                "Node 1 is down",
+                "Node 2 is down",
+                "In g0, g1, g2, only 1 of 3 replicas run",
+                "quorum-lost, critical, since 2",
+                "`quorate recover`");
+        assertThat(fleet.run(3, "nodes", "remove", "1", "--force").errors())
+                .contains("`quorate recover`");
+        try (Jedis plain =
+                new Jedis(
+                        HostAndPort.from(fleet.redis(3)),
+                        DefaultJedisClientConfig.builder()
+                                .timeoutMillis((int) TIMEOUT.toMillis())
+                                .build())) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> plain.get("kept:0"))
+                                    .hasMessageMatching(
+                                            "CLUSTERDOWN .*g. has no quorum: n3 cannot reach n1, n2"
+                                                    + " of its 3 voters since 2.*"));
+        }
+    }
+
+    private static void awaitProblems(Fleet fleet, String... parts) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(fleet.run(3, "health").expect(3)).contains(parts));
     }
 
     private static boolean hasAll(Fleet fleet, int node) throws IOException {

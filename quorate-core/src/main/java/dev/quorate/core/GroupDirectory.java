@@ -22,5 +22,8 @@ interface GroupDirectory {
     /// Whether the group was merged into another one.
     boolean wasRemoved(GroupId group);
 
+    /// An error message about a group, with its missing voters if it has lost its quorum.
+    String explain(String sentence, GroupId group);
+
     void touched(GroupReplica group);
 }

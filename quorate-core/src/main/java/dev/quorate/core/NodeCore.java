@@ -19,6 +19,7 @@ import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
+import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
@@ -52,6 +53,7 @@ public final class NodeCore {
     private final RequestCheck check = new RequestCheck();
     private final Turn turn;
     private final Requests requests;
+    private final LinkOutages outages;
     private final MetadataGroup metadata;
     private final LeaderHints hints;
     private final Quarantine quarantine;
@@ -93,6 +95,7 @@ public final class NodeCore {
         quarantine = new Quarantine(config.self(), turn, reports, lost);
         OwnAnswers ownAnswers = new OwnAnswers();
         turn.begin(now, effect -> {});
+        outages = new LinkOutages(config.self(), now.wallMicros());
         requests =
                 new Requests(
                         turn,
@@ -314,6 +317,7 @@ public final class NodeCore {
     }
 
     private void linkChanged(NodeId peer, boolean up) {
+        outages.changed(peer, up, turn.now().wallMicros());
         if (up) {
             requests.linkUp(peer);
         } else {
@@ -549,6 +553,17 @@ public final class NodeCore {
         public @Nullable NodeId member(GroupId group) {
             GroupInfo info = view().routing().group(group);
             return info == null ? null : hints.memberOf(info);
+        }
+
+        @Override
+        public String explain(String sentence, GroupId group) {
+            GroupReplica here = hosted(group);
+            GroupInfo info = view().routing().group(group);
+            List<Member> voters =
+                    here != null
+                            ? here.raft().configuration().voters()
+                            : info != null ? info.voters() : List.of();
+            return outages.explain(sentence, group, voters);
         }
 
         @Override

@@ -373,7 +373,7 @@ final class Requests {
                 leader == null ? Retry.LATER : Retry.REDIRECT,
                 leader,
                 leader == null
-                        ? "no leader is known for " + request.group()
+                        ? explained(request, "no leader is known for " + request.group())
                         : leader + " leads " + request.group());
     }
 
@@ -460,7 +460,7 @@ final class Requests {
                             Code.TIMEOUT,
                             Retry.NOW,
                             null,
-                            "the read was not confirmed in time");
+                            explained(request, "the read was not confirmed in time"));
                 }
             }
             case FORWARDED, PROPOSED -> {
@@ -473,7 +473,13 @@ final class Requests {
     }
 
     private String parkedReason(Request request) {
-        return request.whyParked(leaderOf(request.group()), directory.hosted(request.group()));
+        return explained(
+                request,
+                request.whyParked(leaderOf(request.group()), directory.hosted(request.group())));
+    }
+
+    private String explained(Request request, String sentence) {
+        return directory.explain(sentence, request.group());
     }
 
     /// Cancels a forwarded request on the other node, whose clock may be slower.
@@ -486,14 +492,14 @@ final class Requests {
 
     private void expire(Request request) {
         if (request.kind().hasEffect()) {
-            answer(request, new Outcome.Unknown(request.whyUnknown()));
+            answer(request, new Outcome.Unknown(explained(request, request.whyUnknown())));
         } else {
             refuse(
                     request,
                     Code.TIMEOUT,
                     Retry.NOW,
                     null,
-                    request.forwardedTo() + " did not answer in time");
+                    explained(request, request.forwardedTo() + " did not answer in time"));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A Redis client that sends calls without waiting for earlier replies, and gives all replies to
@@ -14,6 +15,7 @@ final class PipelineClient {
 
     private final SimStore store;
     private final ListenerRole role;
+    private final Supplier<@Nullable StoreProcess> target;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private final StoreOracle.Order order = new StoreOracle.Order();
     private @Nullable StoreProcess process;
@@ -21,6 +23,12 @@ final class PipelineClient {
     private boolean wasRefused;
 
     PipelineClient(SimStore store, ListenerRole role) {
+        this(store, role, store::anyProcess);
+    }
+
+    /// @param target the process for the next connection
+    PipelineClient(SimStore store, ListenerRole role, Supplier<@Nullable StoreProcess> target) {
+        this.target = target;
         this.store = store;
         this.role = role;
     }
@@ -35,7 +43,7 @@ final class PipelineClient {
     /// @param ended receives for each call whether it is known to be executed
     void send(List<RedisCall> calls, Consumer<Boolean> ended) {
         if (channel == null || (wasRefused && pending.isEmpty())) {
-            process = store.anyProcess();
+            process = target.get();
             channel = process == null ? null : process.connect(role);
             wasRefused = false;
         }

@@ -69,6 +69,11 @@ abstract class SimProgram implements SimApplication {
         return List.copyOf(processes.keySet());
     }
 
+    /// The process of a running node.
+    StoreProcess process(NodeId node) {
+        return Objects.requireNonNull(processes.get(node));
+    }
+
     /// A process that has loaded the routing table; null if there is none.
     @Nullable StoreProcess anyProcess() {
         List<StoreProcess> ready =

@@ -8,6 +8,7 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,17 @@ final class SimStore extends SimProgram {
             clients.add(client);
             repeat(cluster.config().load().thinkMax(), () -> burst(client, role, favourite));
         }
+    }
+
+    /// Adds a client that uses only one node.
+    PipelineClient newClientOf(NodeId node) {
+        PipelineClient client =
+                new PipelineClient(
+                        this,
+                        ListenerRole.PLAIN,
+                        () -> nodes().contains(node) ? process(node) : null);
+        clients.add(client);
+        return client;
     }
 
     /// Adds the clients of the cluster's list of scripts.

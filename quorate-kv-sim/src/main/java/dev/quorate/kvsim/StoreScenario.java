@@ -29,7 +29,9 @@ public enum StoreScenario implements ApplicationScenario {
     STORE_UPGRADE,
 
     /// A majority is lost, and `quorate recover` continues with survivors that lag.
-    STORE_RECOVER;
+    STORE_RECOVER,
+    /// After the faults of [#STORE], a long outage, which the nodes must list as a problem.
+    STORE_OUTAGE;
 
     private static final int SECONDS = 2;
 
@@ -68,11 +70,16 @@ public enum StoreScenario implements ApplicationScenario {
         SimCluster cluster = store.cluster;
         FinalChecks checks = new FinalChecks(store);
         BackupOperator backups = new BackupOperator(store);
+        ProblemChecks problems = new ProblemChecks(store);
         cluster.simulation().heal();
         new ClusterRest(store).await();
         startLoad(store, backups);
         switch (this) {
             case STORE, STORE_CALM -> cluster.storm(1);
+            case STORE_OUTAGE -> {
+                cluster.storm(0.3);
+                problems.outage();
+            }
             case STORE_UPGRADE -> {
                 for (int node = 1; node <= cluster.config().nodes(); node++) {
                     cluster.storm(0.2);
@@ -93,6 +100,7 @@ public enum StoreScenario implements ApplicationScenario {
             }
         }
         checks.run(backups);
+        problems.requireNone();
     }
 
     private void startLoad(SimStore store, BackupOperator backups) {

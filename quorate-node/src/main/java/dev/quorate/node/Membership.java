@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Majorities;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.metadata.MetadataView;
@@ -17,6 +18,7 @@ import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,10 @@ import java.util.stream.Collectors;
 /// Operators' changes to the cluster's nodes. The leader of group 0 carries them out. Thread-safe;
 /// methods that change something wait for group 0.
 public final class Membership {
+    private static final String RECOVER =
+            "Start the missing nodes. If a majority is permanently lost, stop the others and run"
+                    + " `quorate recover`.";
+
     private static final Duration APPLIED_WAIT = Duration.ofSeconds(5);
     private static final int NAMED_MAX = 5;
 
@@ -217,6 +223,7 @@ public final class Membership {
                     "A node cannot remove itself: let it leave, or run the command on another"
                             + " node.");
         }
+        requireQuorum(view, node);
         if (care == Care.SAFE) {
             ClusterView.Node there = seen.get().node(node);
             if (there != null && there.linkUp() && there.reach() != Reach.DEAD) {
@@ -225,11 +232,37 @@ public final class Membership {
                                 + " was not removed: it still answers. Let it leave instead, which"
                                 + " loses no data, or force the removal.");
             }
-            refuseIf(NodeSteps.removalBlockers(view, node, lost(node)), node + " was not removed");
+            refuseIf(
+                    NodeSteps.removalBlockers(view, node, lost(node)),
+                    node + " was not removed",
+                    Majorities.strandedWithout(view, node, lost(node)).isEmpty()
+                            ? ""
+                            : " " + RECOVER);
         }
         // checked again when the entry is applied, because other removals may run at the same time
         DenyNode.Care judged = care == Care.SAFE ? DenyNode.Care.SAFE : DenyNode.Care.FORCED;
         commit(NodeSteps.removal(node, reason, lost(node), judged), node + " was not removed");
+    }
+
+    /// A removal is an entry of group 0, so not even a forced one works without its quorum.
+    private void requireQuorum(MetadataView view, NodeId removed) {
+        List<NodeId> voters =
+                Objects.requireNonNull(view.routing().group(GroupId.METADATA)).voters().stream()
+                        .map(Member::node)
+                        .toList();
+        List<NodeId> missing =
+                seen.get().nodes().stream()
+                        .filter(node -> !node.linkUp() && voters.contains(node.id()))
+                        .map(ClusterView.Node::id)
+                        .toList();
+        if (2 * missing.size() >= voters.size()) {
+            throw new MembershipRefused(
+                    removed
+                            + " was not removed: g0 has no majority of its voters without "
+                            + missing
+                            + ". "
+                            + RECOVER);
+        }
     }
 
     private static NodeInfo known(MetadataView view, NodeId node) {
@@ -249,6 +282,10 @@ public final class Membership {
     }
 
     private static void refuseIf(List<NodeSteps.Blocker> blockers, String what) {
+        refuseIf(blockers, what, "");
+    }
+
+    private static void refuseIf(List<NodeSteps.Blocker> blockers, String what, String remedy) {
         if (!blockers.isEmpty()) {
             String named =
                     blockers.stream()
@@ -263,7 +300,8 @@ public final class Membership {
                                     ? "; and the same for "
                                             + (blockers.size() - NAMED_MAX)
                                             + " more."
-                                    : "."));
+                                    : ".")
+                            + remedy);
         }
     }
 

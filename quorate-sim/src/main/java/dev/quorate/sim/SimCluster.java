@@ -154,6 +154,11 @@ public final class SimCluster {
         return simulation().operator.newestView();
     }
 
+    /// Whether a node has a link to another one.
+    public boolean hasLink(NodeId from, NodeId to) {
+        return simulation().network.hasLink(from, to);
+    }
+
     /// Status of a node's replica; empty if the node is down or has none.
     public Optional<GroupStatus> status(NodeId node, GroupId group) {
         return simulation().node(node).status(group);

@@ -3,14 +3,19 @@ package dev.quorate.admin.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// Metrics of the process and of Java, under the names that Prometheus's client libraries use.
 final class ProcessMetrics {
@@ -39,6 +44,12 @@ final class ProcessMetrics {
                             Kind.GAUGE,
                             "Largest allowed number of open file descriptors.",
                             UnixOperatingSystemMXBean::getMaxFileDescriptorCount),
+                    new Metric(
+                            "process_resident_memory_bytes",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Resident memory of the process, with that of RocksDB; on Linux only.",
+                            _ -> resident()),
                     memory("jvm_memory_used_bytes", "Used memory of Java.", MemoryUsage::getUsed),
                     memory(
                             "jvm_memory_committed_bytes",
@@ -91,6 +102,16 @@ final class ProcessMetrics {
                             Sample.of(
                                     value.applyAsLong(memory.getNonHeapMemoryUsage()), "nonheap"));
                 });
+    }
+
+    private static List<Sample> resident() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
+            return lines.filter(line -> line.startsWith("VmRSS:"))
+                    .map(line -> Sample.of(Long.parseLong(line.replaceAll("[^0-9]", "")) << 10))
+                    .toList();
+        } catch (IOException | UncheckedIOException _) {
+            return List.of();
+        }
     }
 
     private static List<Sample> collections() {

@@ -1,14 +1,17 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.app.output.ClusterHealth;
-import dev.quorate.app.output.ClusterHealth.Answer;
+import dev.quorate.app.output.OlderNodeHealth;
+import dev.quorate.app.output.OlderNodeHealth.Answer;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,9 +20,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "health",
         description = {
-            "Asks all given nodes, and lists the problems of the cluster: nodes that are down,"
-                + " groups with too few replicas, replicas that differ, full disks, certificates"
-                + " that are not renewed, transactions in doubt.",
+            "Lists the problems of the whole cluster with their remedies: nodes that are down,"
+                    + " groups that lack replicas or a quorum, stuck moves and restores, replicas that"
+                    + " differ, transactions in doubt, disks, certificates, backups, and security"
+                    + " settings that differ. One node is enough.",
             "Exit code 0 if there is none, 3 if there are problems.",
         })
 public final class HealthCommand implements Callable<Integer> {
@@ -32,21 +36,36 @@ public final class HealthCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<String> errors = new ArrayList<>();
-        List<AdminEndpoint> reached = new ArrayList<>();
-        List<Answer> answers =
-                options.all(
-                        (client, node) -> {
-                            NodeReport status = client.call(node, AdminApi.STATUS);
-                            reached.add(node);
-                            return new Answer(
-                                    status,
-                                    client.call(node, AdminApi.CLUSTER_INFO),
-                                    client.text(node, AdminApi.METRICS));
-                        },
-                        errors,
-                        TIMEOUT);
-        errors.addAll(TransactionsCommand.problems(reached, TIMEOUT));
-        ClusterHealth health = ClusterHealth.of(answers, errors, Instant.now());
+
+        List<Answer> ofOlder = new ArrayList<>();
+        List<Map.Entry<NodeReport, ProblemsDocument>> lists = new ArrayList<>();
+        options.all(
+                (client, node) -> {
+                    NodeReport status = client.call(node, AdminApi.STATUS);
+                    try {
+                        lists.add(Map.entry(status, client.call(node, AdminApi.PROBLEMS)));
+                    } catch (IOException | IllegalArgumentException failure) {
+                        String metrics = client.text(node, AdminApi.METRICS);
+                        // only a node of an earlier release may lack the list
+                        if (metrics.contains("quorate_problems")) {
+                            throw failure;
+                        }
+                        ofOlder.add(
+                                new Answer(
+                                        status, client.call(node, AdminApi.CLUSTER_INFO), metrics));
+                    }
+                    return status;
+                },
+                errors,
+                TIMEOUT);
+        ClusterHealth health =
+                ofOlder.isEmpty()
+                        ? ClusterHealth.EMPTY
+                        : OlderNodeHealth.of(ofOlder, List.of(), Instant.now());
+        for (Map.Entry<NodeReport, ProblemsDocument> list : lists) {
+            health = health.with(list.getKey(), list.getValue());
+        }
+        health = health.with(errors);
         options.print(health, health.table());
         return health.problems().isEmpty() ? 0 : PROBLEMS;
     }

@@ -1,207 +1,95 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.ProblemsDocument;
+import dev.quorate.admin.http.ProblemsDocument.AnsweringNode;
+import dev.quorate.admin.http.ProblemsDocument.ListedProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What the nodes of a cluster report, as one list of problems.
 ///
 /// @param nodes the nodes that answered
 /// @param problems sentences; empty if all is well
-/// @param unchecked ids of nodes that were not asked: of these, only what others see is known
-public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> unchecked) {
-    /// As in the alerts of docs/operations/metrics.md.
-    private static final long FREE_BYTES_MIN = 10_000_000_000L;
-
-    private static final Duration CERTIFICATE_MIN = Duration.ofDays(3);
-
-    /// A node that answered.
-    ///
-    /// @param state of its lifecycle, in one word
-    /// @param certificateEnds when its certificate expires, in ISO 8601
-    /// @param replicas number of groups that it hosts
-    record Node(
-            long id,
-            String state,
-            String build,
-            long uptimeSeconds,
-            long diskFreeBytes,
-            String certificateEnds,
-            int replicas,
-            long leads) {}
-
-    /// The documents of one node.
-    ///
-    /// @param metrics in the text format of Prometheus
-    public record Answer(NodeReport status, ClusterInfo info, String metrics) {
-        private double metric(String name) {
-            return metrics.lines()
-                    .filter(line -> line.startsWith(name + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                    .findFirst()
-                    .orElse(0);
-        }
-
-        private Node node() {
-            Instant ends =
-                    Instant.ofEpochSecond(
-                            (long) metric("quorate_certificate_expiration_timestamp_seconds"));
-            return new Node(
-                    status.nodeId(),
-                    info.lifecycle(),
-                    status.version(),
-                    status.uptimeSeconds(),
-                    (long) metric("quorate_disk_free_bytes"),
-                    ends.equals(Instant.EPOCH) ? "" : ends.toString(),
-                    info.groups().size(),
-                    status.ledBy(status.nodeId()));
-        }
-    }
+/// @param unchecked ids of nodes without a report: of these, only what others see is known
+/// @param details the problems with kind, severity, time and remedy; without those of older nodes
+///   and of addresses that do not answer
+public record ClusterHealth(
+        List<AnsweringNode> nodes,
+        List<String> problems,
+        List<Long> unchecked,
+        List<ListedProblem> details) {
+    /// No nodes and no problems.
+    public static final ClusterHealth EMPTY =
+            new ClusterHealth(List.of(), List.of(), List.of(), List.of());
 
     public ClusterHealth {
         nodes = List.copyOf(nodes);
         problems = List.copyOf(problems);
         unchecked = List.copyOf(unchecked);
+        details = List.copyOf(details);
     }
 
-    /// Combines the replies of the nodes.
-    ///
-    /// @param answers at least one
-    /// @param errors of the nodes that did not answer, and other known problems
-    public static ClusterHealth of(List<Answer> answers, List<String> errors, Instant now) {
-        Set<String> problems = new LinkedHashSet<>(errors);
-        Set<Long> others = new TreeSet<>();
-        Set<Long> down = new TreeSet<>();
-        for (Answer answer : answers) {
-            for (NodeReport.Node node : answer.status().nodes()) {
-                others.add(node.id());
-                if (isDown(node)) {
-                    down.add(node.id());
-                    problems.add("Node %d is %s.".formatted(node.id(), node.reach()));
-                }
-            }
+    /// Adds the list of a node, unless its report is included already.
+    public ClusterHealth with(NodeReport status, ProblemsDocument list) {
+        if (nodes.stream().anyMatch(node -> node.id() == status.nodeId())) {
+            return this;
         }
-        List<Node> nodes = answers.stream().map(Answer::node).toList();
-        answers.forEach(answer -> addTroubles(answer, problems));
-        addGroups(answers, down, problems);
-        nodes.forEach(node -> addResources(node, now, problems));
-        addBuilds(nodes, problems);
-        nodes.forEach(node -> others.remove(node.id()));
-        return new ClusterHealth(nodes, List.copyOf(problems), List.copyOf(others));
+        Map<Long, AnsweringNode> answered = new TreeMap<>();
+        Stream.concat(nodes.stream(), list.nodes().stream())
+                .forEach(node -> answered.putIfAbsent(node.id(), node));
+        return new ClusterHealth(
+                List.copyOf(answered.values()),
+                Stream.concat(
+                                problems.stream(),
+                                list.problems().stream().map(ListedProblem::sentence))
+                        .distinct()
+                        .toList(),
+                Stream.concat(unchecked.stream(), status.nodes().stream().map(NodeReport.Node::id))
+                        .filter(id -> !answered.containsKey(id))
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                Stream.concat(
+                                details.stream(),
+                                list.problems().stream()
+                                        .filter(one -> !problems.contains(one.sentence())))
+                        .toList());
     }
 
-    private static boolean isDown(NodeReport.Node node) {
-        String reach = node.reach();
-        return reach != null && (reach.equals("dead") || reach.equals("suspect"));
+    /// Adds problems that have only a sentence.
+    public ClusterHealth with(List<String> errors) {
+        return new ClusterHealth(
+                nodes,
+                Stream.concat(errors.stream(), problems.stream()).distinct().toList(),
+                unchecked,
+                details);
     }
 
-    /// What a node reports about itself.
-    private static void addTroubles(Answer answer, Set<String> problems) {
-        long id = answer.status().nodeId();
-        String cause = answer.status().cause();
-        if (cause != null) {
-            problems.add(
-                    "Node %d is %s: %s."
-                            .formatted(
-                                    id, answer.status().ready() ? "degraded" : "not ready", cause));
-        }
-        for (ClusterInfo.Subsystem part : answer.info().subsystems()) {
-            if (!part.trouble().isEmpty() && (cause == null || !cause.endsWith(part.trouble()))) {
-                problems.add("Node %d, %s: %s.".formatted(id, part.name(), part.trouble()));
-            }
-        }
-        if (answer.info().restore() != null) {
-            problems.add("Clients cannot use all keys, because " + answer.info().restore() + ".");
-        }
-        List<String> mismatches = answer.info().mismatches();
-        mismatches.forEach(one -> problems.add("The " + one + ". See `quorate check`."));
-        for (ClusterInfo.Replica replica : answer.info().groups()) {
-            if (!replica.trouble().isEmpty() && !mismatches.contains(replica.trouble())) {
-                problems.add(
-                        "Node %d, group %d: %s.".formatted(id, replica.group(), replica.trouble()));
-            }
-        }
-    }
-
-    /// Groups without a leader, or with fewer running replicas than they should have.
-    private static void addGroups(List<Answer> answers, Set<Long> down, Set<String> problems) {
-        Map<Long, List<Long>> voters = new TreeMap<>();
-        Set<Long> led = new TreeSet<>();
-        for (Answer answer : answers) {
-            for (NodeReport.Group group : answer.status().groups()) {
-                voters.putIfAbsent(group.id(), group.replicas());
-                if (group.leader() != null) {
-                    led.add(group.id());
-                }
-            }
-        }
-        List<Long> leaderless = voters.keySet().stream().filter(id -> !led.contains(id)).toList();
-        if (!leaderless.isEmpty()) {
-            problems.add("Without a leader: " + groups(leaderless) + ".");
-        }
-        Map<String, List<Long>> reduced = new TreeMap<>();
-        voters.forEach((group, replicas) -> {
-            int running = (int) replicas.stream().filter(node -> !down.contains(node)).count();
-            if (running < replicas.size()) {
-                int spare = running - replicas.size() / 2 - 1;
-                String state =
-                        "%d of %d replicas run%s"
-                                .formatted(
-                                        running,
-                                        replicas.size(),
-                                        spare < 0
-                                                ? ", too few to go on"
-                                                : spare == 0
-                                                        ? ", which stop if another node fails"
-                                                        : "");
-                reduced.computeIfAbsent(state, _ -> new ArrayList<>()).add(group);
-            }
-        });
-        reduced.forEach(
-                (state, groups) -> problems.add("Of " + groups(groups) + ", " + state + "."));
-    }
-
-    private static String groups(List<Long> ids) {
-        return (ids.size() == 1 ? "group " : "groups ")
-                + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    }
-
-    private static void addResources(Node node, Instant now, Set<String> problems) {
-        if (node.diskFreeBytes() < FREE_BYTES_MIN) {
-            problems.add(
-                    "Node %d has %.1f GB of free disk space."
-                            .formatted(node.id(), node.diskFreeBytes() / 1e9));
-        }
-        if (!node.certificateEnds().isEmpty()
-                && Instant.parse(node.certificateEnds()).isBefore(now.plus(CERTIFICATE_MIN))) {
-            problems.add(
-                    "The certificate of node %d is not renewed; it ends at %s."
-                            .formatted(node.id(), node.certificateEnds()));
-        }
-    }
-
-    private static void addBuilds(List<Node> nodes, Set<String> problems) {
-        Map<String, List<Long>> builds =
-                nodes.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        Node::build,
-                                        TreeMap::new,
-                                        Collectors.mapping(Node::id, Collectors.toList())));
-        if (builds.size() > 1) {
-            problems.add("The nodes have different builds: " + builds + ".");
-        }
+    private String describe(String sentence) {
+        return "problem: "
+                + sentence
+                + "\n"
+                + details.stream()
+                        .filter(one -> one.sentence().equals(sentence))
+                        .findFirst()
+                        .map(one ->
+                                "  %s, %s%s. %s%n"
+                                        .formatted(
+                                                one.kind(),
+                                                one.severity(),
+                                                one.since().isEmpty()
+                                                        ? ""
+                                                        : ", since " + one.since(),
+                                                one.remedy()))
+                        .orElse("");
     }
 
     /// One line per node, then the problems.
@@ -217,7 +105,7 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
                         "CERTIFICATE ENDS",
                         "REPLICAS",
                         "LEADS"));
-        for (Node node : nodes) {
+        for (AnsweringNode node : nodes) {
             rows.add(
                     List.of(
                             Long.toString(node.id()),
@@ -227,7 +115,9 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
                                     .toString()
                                     .substring(2)
                                     .toLowerCase(Locale.ROOT),
-                            "%.1f GB".formatted(node.diskFreeBytes() / 1e9),
+                            node.diskFreeBytes() < 0
+                                    ? "-"
+                                    : "%.1f GB".formatted(node.diskFreeBytes() / 1e9),
                             node.certificateEnds().isEmpty()
                                     ? "-"
                                     : Instant.parse(node.certificateEnds())
@@ -241,11 +131,11 @@ public record ClusterHealth(List<Node> nodes, List<String> problems, List<Long> 
         if (problems.isEmpty()) {
             text.append("No problems found.\n");
         }
-        problems.forEach(problem -> text.append("problem: ").append(problem).append('\n'));
+        problems.forEach(problem -> text.append(describe(problem)));
         if (!unchecked.isEmpty()) {
             text.append("note: disks, certificates and builds of these nodes were not checked: ")
                     .append(unchecked)
-                    .append(". Name all nodes with --admin.\n");
+                    .append(". Before cluster version 4, name all nodes with --admin.\n");
         }
         return text.toString();
     }

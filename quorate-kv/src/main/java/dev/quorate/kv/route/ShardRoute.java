@@ -2,6 +2,7 @@ package dev.quorate.kv.route;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.core.LinkOutages;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.DatabaseSizes;
@@ -55,9 +56,10 @@ import org.jspecify.annotations.Nullable;
 /// only if the command certainly was not and will not be applied. Otherwise the answer is
 /// `UNKNOWN`, which no client retries (rule R21). Thread-safe.
 public final class ShardRoute {
+    private static final String NOT_SERVED = "CLUSTERDOWN Hash slot not served";
+
     public static final Reply DOWN =
-            new Reply.Unserved(
-                    Reply.Unserved.Cause.UNAVAILABLE, "CLUSTERDOWN Hash slot not served");
+            new Reply.Unserved(Reply.Unserved.Cause.UNAVAILABLE, NOT_SERVED);
 
     /// Time for one attempt of a forwarded read. A leader that was killed does not answer, and the
     /// next attempt finds its successor.
@@ -417,17 +419,25 @@ public final class ShardRoute {
                 Reply moved = redirects ? moved(slot, cluster.view(), rejected.leader()) : null;
                 yield moved == null ? DOWN : moved;
             }
-            case NO_LEADER, NO_SUCH_GROUP, STOPPING -> DOWN;
+            case NO_LEADER, NO_SUCH_GROUP, STOPPING -> down(rejected);
             // a request that has waited for a lock names the holder
             case TIMEOUT ->
                     rejected.retry() == Outcome.Retry.LATER
                             ? tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence())
-                            : DOWN;
+                            : down(rejected);
             case OVERLOADED -> tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
             case CHANGE_UNDER_WAY -> tryAgain(Reply.Unserved.Cause.PAUSED, rejected.sentence());
             case INVALID, REFUSED, EXPIRED, UNSUPPORTED, QUERY_FAILED ->
                     new Reply.Failure("ERR " + rejected.sentence());
         };
+    }
+
+    /// The reply of Redis, followed by the missing voters if the group has lost its quorum.
+    private static Reply down(Outcome.Rejected rejected) {
+        String quorum = LinkOutages.quorumIn(rejected.sentence());
+        return quorum.isEmpty()
+                ? DOWN
+                : new Reply.Unserved(Reply.Unserved.Cause.UNAVAILABLE, NOT_SERVED + ": " + quorum);
     }
 
     /// `MOVED` if clients must use another node for a slot, otherwise null.

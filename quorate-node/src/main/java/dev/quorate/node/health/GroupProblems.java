@@ -4,6 +4,7 @@ import dev.quorate.check.CheckTable;
 import dev.quorate.check.Mismatch;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.placement.Placement;
 import dev.quorate.types.GroupId;
@@ -231,8 +232,8 @@ final class GroupProblems {
                             false,
                             false,
                             "no move of a vShard to another group ends",
-                            "See `quorate groups` and `quorate transactions`; `quorate groups"
-                                    + " cancel` ends the moves."));
+                            "See `quorate groups` and `quorate transactions`, and repair the groups"
+                                    + " that the moves wait for."));
         }
     }
 
@@ -247,7 +248,7 @@ final class GroupProblems {
         String effect =
                 closed.isEmpty()
                         ? ""
-                        : " Clients cannot use %d of %d vShards."
+                        : " Clients of %d of %d vShards are affected."
                                 .formatted(closed.size(), VShardId.COUNT);
         return finding.kind()
                 .warning(
@@ -264,7 +265,13 @@ final class GroupProblems {
                 VShardId.all().stream()
                         .filter(vshard -> {
                             GroupId owner = metadata.routing().groupOf(vshard);
-                            return owner != null && ids.contains(owner);
+                            VShardMoves.Row move = metadata.vshardMoves().row(vshard);
+                            // a move that has stopped its writes needs its target and group 0 to
+                            // end
+                            return (owner != null && ids.contains(owner))
+                                    || (move != null
+                                            && (ids.contains(move.target())
+                                                    || ids.contains(GroupId.METADATA)));
                         })
                         .toList());
     }

@@ -109,7 +109,7 @@ final class NodeProblems {
                             Kind.CERTIFICATE_EXPIRES.warning(
                                     "cluster",
                                     "The certificate of the cluster's CA " + ends,
-                                    "Replace the CA: see `quorate cert --help`.");
+                                    "Replace the CA with `quorate cert rotate-ca`.");
                     case HostFacts.Expiry.LINKS ->
                             Kind.CERTIFICATE_EXPIRES.warning(
                                     node,

@@ -390,6 +390,11 @@ public final class SimNetwork {
         }
     }
 
+    /// Whether a node was notified that its link to another one is up.
+    public boolean hasLink(NodeId from, NodeId to) {
+        return reported[slot(from)][slot(to)] != DOWN;
+    }
+
     /// The peer's number of starts, or [#DOWN].
     private int state(int a, int b) {
         boolean up = endpoints.get(a).isUp() && endpoints.get(b).isUp() && !cut[a][b] && !cut[b][a];

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.NodeReport;
-import dev.quorate.app.output.ClusterHealth.Answer;
+import dev.quorate.app.output.OlderNodeHealth.Answer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The problems that `quorate health` finds in the documents of the nodes.
-class ClusterHealthTest {
+/// The problems that `quorate health` finds in the documents of older nodes.
+class OlderNodeHealthTest {
     private static final Instant NOW = Instant.parse("2026-01-05T12:00:00Z");
     private static final long MONTH = NOW.plusSeconds(30L * 86_400).getEpochSecond();
 
@@ -58,7 +58,7 @@ class ClusterHealthTest {
     @Test
     void nodeThatDoesNotAnswerIsAProblem() {
         ClusterHealth health =
-                ClusterHealth.of(
+                OlderNodeHealth.of(
                         List.of(answer(1, "alive", null, 50e9, MONTH)),
                         List.of("10.0.0.2:8081 does not answer"),
                         NOW);
@@ -67,7 +67,7 @@ class ClusterHealthTest {
     }
 
     private static ClusterHealth health(Answer... answers) {
-        return ClusterHealth.of(List.of(answers), List.of(), NOW);
+        return OlderNodeHealth.of(List.of(answers), List.of(), NOW);
     }
 
     private static Answer answer(

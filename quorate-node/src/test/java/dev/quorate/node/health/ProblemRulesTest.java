@@ -1,0 +1,214 @@
+package dev.quorate.node.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.metadata.Founding;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataOutcome;
+import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.Sha256;
+import dev.quorate.metadata.WireRange;
+import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.node.health.Problem.Severity;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardSet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The problems of a cluster with three nodes and two groups of data.
+class ProblemRulesTest {
+    private static final Instant NOW = Instant.parse("2026-01-05T12:00:00Z");
+
+    private final MetadataState state = new MetadataState(MetadataView.EMPTY);
+    private final List<Reporter> nodes =
+            new ArrayList<>(List.of(new Reporter(1), new Reporter(2), new Reporter(3)));
+    private final Reporter first = nodes.getFirst();
+    private final Reporter second = nodes.get(1);
+    private MetadataView view = MetadataView.EMPTY;
+
+    private static final class Reporter {
+        final long id;
+        final List<Symptoms.Lasting> symptoms = new ArrayList<>();
+        List<HealthReport.Replica> replicas = List.of();
+        List<HealthReport.Refusal> refusals = List.of();
+        List<HostFacts.Expiry> certificates = List.of();
+        List<HostFacts.Guard> security = List.of();
+        HostFacts.Jobs jobs = HostFacts.Jobs.NONE;
+
+        Reporter(long id) {
+            this.id = id;
+        }
+
+        void sees(Symptoms.Kind kind, long subject, long seconds) {
+            symptoms.add(
+                    new Symptoms.Lasting(new Symptoms.Symptom(kind, subject, 0), seconds * 1_000));
+        }
+
+        HealthReport report() {
+            return new HealthReport(
+                    id,
+                    "ready",
+                    1,
+                    List.of(),
+                    replicas,
+                    symptoms,
+                    refusals,
+                    List.of(),
+                    new HostFacts("1.0", -1, certificates, security, jobs));
+        }
+    }
+
+    ProblemRulesTest() {
+        apply(
+                Founding.batch(
+                        ClusterId.parse("1".repeat(32)),
+                        nodes.stream()
+                                .map(one ->
+                                        NodeInfo.joining(new NodeId(one.id), "h:" + one.id, "")
+                                                .withPin(Sha256.of(Bytes.utf8("key" + one.id)))
+                                                .withWire(new WireRange(1, ClusterVersion.LATEST)))
+                                .toList(),
+                        2,
+                        3));
+    }
+
+    private void apply(MetadataEntry entry) {
+        assertThat(state.apply(view.index() + 1, 1, entry).outcome())
+                .isInstanceOf(MetadataOutcome.Applied.class);
+        view = state.view();
+    }
+
+    private void set(String name, String value) {
+        apply(new MetadataEntry.SetClusterSetting(name, value));
+    }
+
+    private List<Problem> problems() {
+        return ProblemRules.of(view, nodes.stream().map(Reporter::report).toList(), NOW);
+    }
+
+    private Problem only(Kind kind) {
+        assertThat(problems()).extracting(Problem::kind).containsExactly(kind);
+        return problems().getFirst();
+    }
+
+    @Test
+    void deadNodesCostReplicasAndThenTheQuorum() {
+        assertThat(problems()).isEmpty();
+        nodes.removeLast();
+        only(Kind.NODE_SILENT);
+
+        first.sees(Symptoms.Kind.UNREACHABLE, 3, 60);
+        assertThat(problems())
+                .extracting(Problem::kind)
+                .containsExactly(Kind.NODE_DOWN, Kind.REPLICAS_MISSING);
+        assertThat(problems())
+                .allMatch(
+                        one -> NOW.minusSeconds(60).equals(one.since()) && one.vshards().isEmpty());
+
+        nodes.removeLast();
+        first.sees(Symptoms.Kind.UNREACHABLE, 2, 20);
+        Problem lost = problems().getFirst();
+        assertThat(lost.sentence())
+                .startsWith(
+                        "In g0, g1, g2, only 1 of 3 replicas run, too few to go on; missing: n2,"
+                                + " n3.");
+        assertThat(lost.since()).isEqualTo(NOW.minusSeconds(20));
+        assertThat(lost.remedy()).contains("`quorate recover`");
+        assertThat(lost.vshards()).isEqualTo(VShardSet.ALL);
+    }
+
+    @Test
+    void groupHasNoLeaderIfNoNodeHasSeenOneForLong() {
+        nodes.forEach(node -> node.sees(Symptoms.Kind.LEADERLESS, 1, 1));
+        first.sees(Symptoms.Kind.LEADERLESS, 2, 30);
+        assertThat(problems()).isEmpty();
+
+        first.sees(Symptoms.Kind.LEADERLESS, 1, 5);
+        assertThat(only(Kind.NO_LEADER).vshards().toList())
+                .isEqualTo(view.routing().vshardsOf(new GroupId(1)));
+    }
+
+    @Test
+    void stalledLeaderExplainsTheRefusalsOfItsVShards() {
+        first.refusals = List.of(new HealthReport.Refusal(0, 6_000, "it is late"));
+        assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
+                .isEqualTo("Requests for v0 keep failing on n1: it is late.");
+
+        second.replicas = List.of(new HealthReport.Replica(1, true, List.of(1L, 2L, 3L), 9, 5, ""));
+        second.sees(Symptoms.Kind.UNAPPLIED, 1, 11);
+        assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
+                .contains("the leader on n2 applies no entries");
+    }
+
+    @Test
+    void moveIsStuckAfterTenMinutesWithoutProgress() {
+        first.sees(Symptoms.Kind.VSHARD_MOVES, 1, 599);
+        assertThat(problems()).isEmpty();
+        second.sees(Symptoms.Kind.REPLICA_MOVE, 2, 600);
+        assertThat(only(Kind.MOVE_STUCK).subject()).isEqualTo("g2");
+    }
+
+    @Test
+    void restoreIsCriticalUnlessANodeRunsIt() {
+        set(RestoreState.INCOMPLETE, "b 7");
+        assertThat(only(Kind.RESTORE_INCOMPLETE).severity()).isEqualTo(Severity.CRITICAL);
+        second.jobs = new HostFacts.Jobs("", true, false, 0, "");
+        assertThat(only(Kind.RESTORE_INCOMPLETE).severity()).isEqualTo(Severity.WARNING);
+    }
+
+    @Test
+    void archiveNeedsAWriterThatKeepsUp() {
+        set("cluster.archive", "/backups\nmore");
+        assertThat(only(Kind.ARCHIVE_STOPPED).sentence())
+                .isEqualTo("No node writes the archive in /backups.");
+        second.jobs = new HostFacts.Jobs("", false, true, 2, "");
+        assertThat(problems()).isEmpty();
+        second.jobs = new HostFacts.Jobs("", false, true, 301, "");
+        only(Kind.ARCHIVE_LAGS);
+    }
+
+    @Test
+    void laterGoodBackupEndsTheProblemsOfBackups() {
+        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(4_000));
+        assertThat(problems()).isEmpty();
+        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(6_000));
+        second.jobs = new HostFacts.Jobs("the disk is full", false, false, 0, "");
+        second.sees(Symptoms.Kind.BACKUP_FAILED, 0, 100);
+        assertThat(problems())
+                .extracting(Problem::kind)
+                .containsExactly(Kind.BACKUP_OVERDUE, Kind.BACKUP_FAILED);
+
+        set("cluster.backup.last", NOW.minusSeconds(50).toString());
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void certificateOfAnotherNodeBecomesCriticalInItsLastDay() {
+        long now = NOW.getEpochSecond();
+        second.certificates =
+                List.of(new HostFacts.Expiry("redis.tls-cert", now + 1, now + 90_000));
+        assertThat(problems()).isEmpty();
+        second.certificates = List.of(new HostFacts.Expiry("redis.tls-cert", now, now + 90_000));
+        assertThat(only(Kind.CERTIFICATE_EXPIRES).severity()).isEqualTo(Severity.WARNING);
+        second.certificates = List.of(new HostFacts.Expiry("redis.tls-cert", now, now + 80_000));
+        assertThat(only(Kind.CERTIFICATE_EXPIRES).severity()).isEqualTo(Severity.CRITICAL);
+    }
+
+    @Test
+    void securitySettingsAreComparedAmongTheNodesThatHaveThem() {
+        first.security = List.of(new HostFacts.Guard("redis.tls-cert", "set"));
+        assertThat(problems()).isEmpty();
+        second.security = List.of(new HostFacts.Guard("redis.tls-cert", "not set"));
+        assertThat(only(Kind.SECURITY_DIFFERS).sentence())
+                .isEqualTo("The nodes differ in redis.tls-cert: not set on n2; set on n1.");
+    }
+}

@@ -12,9 +12,11 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -128,15 +130,12 @@ final class ProblemChecks {
         }
     }
 
-    /// After all faults have ended, every list becomes empty, except that it names the replicas
-    /// which a recovery has left missing.
+    /// After all faults have ended, every list becomes empty, except for what a disaster has
+    /// destroyed.
     void requireNone() {
-        Set<Problem.Kind> expected =
-                store.nodes().size() < cluster.config().replicas()
-                        ? Set.of(Problem.Kind.REPLICAS_MISSING)
-                        : Set.of();
         for (int second = 0; ; second++) {
             Map<NodeId, List<Problem>> lists = lists();
+            Set<Problem.Kind> expected = destroyed();
             if (lists.values().stream()
                     .allMatch(list ->
                             list.stream()
@@ -154,6 +153,21 @@ final class ProblemChecks {
             }
             cluster.simulation().run(Duration.ofSeconds(1));
         }
+    }
+
+    private Set<Problem.Kind> destroyed() {
+        MetadataView view = Objects.requireNonNull(cluster.view());
+        Set<Problem.Kind> kinds = EnumSet.noneOf(Problem.Kind.class);
+        if (view.topology().nodes().size() > store.nodes().size()) {
+            kinds.add(Problem.Kind.NODE_DOWN);
+        }
+        if (store.nodes().size() < cluster.config().replicas()
+                || view.routing().groups().stream()
+                        .flatMap(group -> group.voters().stream())
+                        .anyMatch(voter -> !store.nodes().contains(voter.node()))) {
+            kinds.add(Problem.Kind.REPLICAS_MISSING);
+        }
+        return kinds;
     }
 
     private Map<NodeId, List<Problem>> lists() {

@@ -26,7 +26,10 @@ class StoreScenarioTest {
         Map<String, Integer> counts = new TreeMap<>();
         long first = Long.getLong("sim.base", 1);
         for (StoreScenario scenario : StoreScenario.values()) {
-            for (long seed = first; seed < first + Long.getLong("store.seeds", 40); seed++) {
+            // an outage takes ten times as long
+            long seeds =
+                    Long.getLong("store.seeds", scenario == StoreScenario.STORE_OUTAGE ? 4 : 40);
+            for (long seed = first; seed < first + seeds; seed++) {
                 new Counting(scenario, counts).run(seed);
             }
         }
@@ -37,6 +40,7 @@ class StoreScenarioTest {
                         "present scripts",
                         "flushed scripts",
                         "cancellations",
+                        "outages",
                         "backups",
                         "restores",
                         "cancelled restores",

@@ -9,7 +9,6 @@ import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RestoreState;
-import dev.quorate.metadata.Sha256;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.node.health.Problem.Severity;
@@ -74,7 +73,12 @@ class ProblemRulesTest {
                         nodes.stream()
                                 .map(one ->
                                         NodeInfo.joining(new NodeId(one.id), "h:" + one.id, "")
-                                                .withPin(Sha256.of(Bytes.utf8("key" + one.id)))
+                                                .withPin(
+                                                        Bytes.utf8(
+                                                                Long.toString(one.id)
+                                                                        .repeat(
+                                                                                NodeInfo
+                                                                                        .PIN_LENGTH)))
                                                 .withWire(new WireRange(1, ClusterVersion.LATEST)))
                                 .toList(),
                         2,

@@ -62,6 +62,24 @@ class NodeMetricsTest {
         assertThat(registry.getMeters()).isEmpty();
     }
 
+    @Test
+    void settingsOfBackupsReachTheListAndTheMetrics() {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        try (Quorate node = Quorate.startSingle(directory, Services.of());
+                NodeMetrics metrics = new NodeMetrics(node, directory)) {
+            node.settings().set("cluster.archive", "/backups");
+            node.settings().set("cluster.backup.last", "1970-01-01T00:01:00Z");
+
+            metrics.bindTo(registry);
+
+            assertThat(registry.scrape())
+                    .contains(
+                            "quorate_problems{kind=\"archive-stopped\",severity=\"critical\"} 1",
+                            "quorate_problems{kind=\"replicas-missing\",severity=\"critical\"} 0",
+                            "quorate_backup_last_success_timestamp_seconds 60");
+        }
+    }
+
     /// Of each type line and each sample: its words without the value, in any order.
     private static List<Set<String>> series(String text) {
         return text.lines()

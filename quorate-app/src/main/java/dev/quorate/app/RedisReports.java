@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the admin interface shows of the Redis listener.
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 record RedisReports(
         @Nullable RedisListener listener,
         @Nullable TraceExporter traces,
-        @Nullable ListenerSecurity guards)
+        @Nullable ListenerSecurity guards,
+        List<Metric> ofEngine)
         implements ClientListener {
     private Optional<KvServer> server() {
         return Optional.ofNullable(listener == null ? null : listener.server());
@@ -109,6 +111,10 @@ record RedisReports(
 
     @Override
     public List<Metric> metrics() {
+        return Stream.concat(ofListener().stream(), ofEngine.stream()).toList();
+    }
+
+    private List<Metric> ofListener() {
         return List.of(
                 redis(
                         "quorate_redis_connections",

@@ -63,7 +63,7 @@ public final class RunningNode implements AutoCloseable {
             quorate = Quorate.start(config, machines);
             parts.push(quorate);
             redis = redis(config, announced);
-            admin = admin(config);
+            admin = admin(config, machines);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -169,7 +169,8 @@ public final class RunningNode implements AutoCloseable {
                         : config.directory().resolve(files.clientAuthority()));
     }
 
-    private @Nullable NodeAdmin admin(QuorateConfig config) throws IOException {
+    private @Nullable NodeAdmin admin(QuorateConfig config, KvStateMachines machines)
+            throws IOException {
         if (config.doors().admin().isEmpty()) {
             return null;
         }
@@ -180,7 +181,10 @@ public final class RunningNode implements AutoCloseable {
                         address(config.doors().admin()),
                         secure(config),
                         new RedisReports(
-                                redis, traces, new ListenerSecurity(config, redis != null)));
+                                redis,
+                                traces,
+                                new ListenerSecurity(config, redis != null),
+                                EngineMetrics.of(machines::property)));
         parts.push(started);
         return started;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,9 @@ import org.junit.jupiter.api.Test;
 /// The register of metrics, and the table generated from it.
 class MetricsPageTest {
     private static final List<Metric> ALL =
-            Metrics.all(new RedisReports(null, null, null).metrics());
+            Metrics.all(
+                    new RedisReports(null, null, null, EngineMetrics.of(_ -> OptionalLong.empty()))
+                            .metrics());
     private static final Path PAGE = Path.of("..", "docs", "operations", "metrics.md");
 
     /// Units and derived figures that Prometheus's conventions replace by base units.

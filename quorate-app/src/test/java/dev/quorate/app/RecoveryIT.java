@@ -55,6 +55,16 @@ class RecoveryIT {
             fleet.start(3);
             awaitProblems(
                     fleet, "replicas-missing, critical", "In g1, g2, only 1 of 3 replicas run");
+            try (AdminClient client = new AdminClient()) {
+                assertThat(
+                                client.text(
+                                        new AdminEndpoint(fleet.report(3).admin(), null),
+                                        AdminApi.METRICS))
+                        .contains(
+                                "quorate_problems{kind=\"replicas-missing\",severity=\"critical\"}"
+                                        + " 1",
+                                "\nquorate_rocksdb_memtable_bytes ");
+            }
             try (JedisCluster jedis = fleet.jedis()) {
                 for (int i = 0; i < KEYS; i++) {
                     assertThat(jedis.get("kept:" + i)).isEqualTo("v" + i);

@@ -18,6 +18,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,12 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     @Override
     public List<QueryFunction<?, ?>> functions() {
         return List.of(KeyCount.OPERATION);
+    }
+
+    /// A numeric property of RocksDB, such as `rocksdb.block-cache-usage`; empty with another
+    /// engine.
+    public OptionalLong property(String name) {
+        return engineReference.engine().property(name);
     }
 
     @Override

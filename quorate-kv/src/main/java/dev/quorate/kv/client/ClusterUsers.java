@@ -60,6 +60,11 @@ final class ClusterUsers implements UserStore {
     }
 
     @Override
+    public String lostQuorum() {
+        return settings.lostQuorum();
+    }
+
+    @Override
     public boolean isRecent() {
         return confirmations.isRecent();
     }

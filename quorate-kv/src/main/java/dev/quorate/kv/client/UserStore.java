@@ -51,6 +51,11 @@ public interface UserStore {
         return CompletableFuture.completedFuture(true);
     }
 
+    /// The missing voters, if they have made [#confirm] fail; otherwise empty.
+    default String lostQuorum() {
+        return "";
+    }
+
     /// Whether [#users] was confirmed recently enough for clients that have logged in before.
     default boolean isRecent() {
         return true;

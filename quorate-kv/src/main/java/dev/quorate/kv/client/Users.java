@@ -94,6 +94,11 @@ public final class Users {
         return !areDefined() || store.isRecent();
     }
 
+    /// See [UserStore#lostQuorum].
+    public String lostQuorum() {
+        return store.lostQuorum();
+    }
+
     /// See [UserStore#restored].
     String restored() {
         return restored;

@@ -1,6 +1,7 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
+import java.util.OptionalLong;
 import java.util.List;
 
 /// Sorted key–value store of bytes, shared by all groups of a node.
@@ -120,5 +121,10 @@ public interface Engine extends RowSource, AutoCloseable {
         /// Ends the load; rows that were not finished may or may not exist afterwards.
         @Override
         void close();
+    }
+
+    /// A numeric property of RocksDB; empty if the engine does not have it now.
+    default OptionalLong property(String name) {
+        return OptionalLong.empty();
     }
 }

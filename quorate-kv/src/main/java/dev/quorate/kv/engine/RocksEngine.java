@@ -7,6 +7,7 @@ import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -159,6 +160,15 @@ public final class RocksEngine implements Engine {
     public void scan(Bytes from, Bytes to, Visitor visitor) {
         try (ReadOptions newest = new ReadOptions()) {
             scan(from, to, newest, visitor);
+        }
+    }
+
+    @Override
+    public OptionalLong property(String name) {
+        try {
+            return OptionalLong.of(db.<Long>use(open -> open.getLongProperty(name)));
+        } catch (RocksDBException | StorageFull _) {
+            return OptionalLong.empty();
         }
     }
 

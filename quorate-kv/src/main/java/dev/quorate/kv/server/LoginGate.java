@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// opens, before each login, and when the last confirmation is too old. Owned by the connection's
 /// event loop.
 final class LoginGate {
-    private static final Reply REFUSAL =
-            new Reply.Failure(
-                    "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does"
-                            + " not reply; try another node");
+    private static final String REFUSAL =
+            "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does"
+                    + " not reply; try another node";
 
     private final Users users;
     private final ClientSession session;
@@ -77,7 +76,9 @@ final class LoginGate {
         session.begin();
         boolean isTransaction =
                 session.transaction().isOpen() || is(request, "multi") || is(request, "watch");
-        return isTransaction ? new Plan.FinalAnswer(REFUSAL) : new Plan.Answer(REFUSAL);
+        String quorum = users.lostQuorum();
+        Reply refusal = new Reply.Failure(quorum.isEmpty() ? REFUSAL : REFUSAL + "; " + quorum);
+        return isTransaction ? new Plan.FinalAnswer(refusal) : new Plan.Answer(refusal);
     }
 
     private void confirm(boolean isForRequest) {

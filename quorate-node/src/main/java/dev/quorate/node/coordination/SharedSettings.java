@@ -77,6 +77,12 @@ public final class SharedSettings {
         return false;
     }
 
+    /// Names the missing voters of group 0, if [#confirm] has last failed for lack of them;
+    /// otherwise empty.
+    public String lostQuorum() {
+        return zero.lostQuorum();
+    }
+
     /// The value of a setting; empty if it was never set.
     public String get(String name) {
         return all.now().getOrDefault(name, "");

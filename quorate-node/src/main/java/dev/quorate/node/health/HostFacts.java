@@ -30,7 +30,12 @@ public record HostFacts(
         /// A certificate that an operator must replace: a problem in its last two weeks.
         public static Expiry of(String name, X509Certificate certificate) {
             long end = certificate.getNotAfter().toInstant().getEpochSecond();
-            return new Expiry(name, end - Duration.ofDays(14).toSeconds(), end);
+            return new Expiry(
+                    name,
+                    Math.max(
+                            certificate.getNotBefore().toInstant().getEpochSecond(),
+                            end - Duration.ofDays(14).toSeconds()),
+                    end);
         }
     }
 

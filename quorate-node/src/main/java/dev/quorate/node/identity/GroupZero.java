@@ -28,6 +28,12 @@ public interface GroupZero {
         return confirmed(limit) != null;
     }
 
+    /// The missing voters, if the last confirmation has failed for lack of a quorum; otherwise
+    /// empty.
+    default String lostQuorum() {
+        return "";
+    }
+
     /// Whether [#confirmed] has succeeded since this node started.
     boolean isCurrent();
 

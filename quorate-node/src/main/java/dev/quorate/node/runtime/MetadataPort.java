@@ -2,6 +2,7 @@ package dev.quorate.node.runtime;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.core.LinkOutages;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -35,6 +36,7 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
     private final Object changed = new Object();
     private volatile MetadataView view = MetadataView.EMPTY;
     private volatile @Nullable RequestGateway gateway;
+    private volatile String lostQuorum = "";
     private volatile boolean current;
     private long changes;
     private boolean isClosed;
@@ -140,7 +142,16 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
                                 limit,
                                 Reach.HERE),
                         limit.multipliedBy(2));
+        lostQuorum =
+                outcome instanceof Outcome.Rejected refused
+                        ? LinkOutages.quorumIn(refused.sentence())
+                        : "";
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
+    }
+
+    @Override
+    public String lostQuorum() {
+        return lostQuorum;
     }
 
     @Override

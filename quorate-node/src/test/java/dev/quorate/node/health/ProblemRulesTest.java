@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 class ProblemRulesTest {
     private static final Instant NOW = Instant.parse("2026-01-05T12:00:00Z");
 
-    private final MetadataState state = new MetadataState(MetadataView.EMPTY);
     private final List<Reporter> nodes =
             new ArrayList<>(List.of(new Reporter(1), new Reporter(2), new Reporter(3)));
     private final Reporter first = nodes.getFirst();
@@ -86,9 +85,9 @@ class ProblemRulesTest {
     }
 
     private void apply(MetadataEntry entry) {
-        assertThat(state.apply(view.index() + 1, 1, entry).outcome())
-                .isInstanceOf(MetadataOutcome.Applied.class);
-        view = state.view();
+        MetadataState.Step step = new MetadataState(view).apply(view.index() + 1, 1, entry);
+        assertThat(step.outcome()).isInstanceOf(MetadataOutcome.Applied.class);
+        view = step.state().view();
     }
 
     private void set(String name, String value) {

@@ -95,14 +95,24 @@ public final class HealthMonitor {
                 () -> {
                     if (cluster.shards().isOpen()) {
                         sampleLater();
-                        observe(samples.get(), host.jobs());
+                        sample();
                     }
                 });
+    }
+
+    private void sample() {
+        try {
+            observe(samples.get(), host.jobs());
+        } catch (RuntimeException failure) {
+            LOG.warn("State of {} was not sampled", cluster.view().self(), failure);
+        }
     }
 
     /// Sets the source of what only the program around the node has.
     public void host(HostFacts.Source source) {
         host = source;
+        // otherwise the first report could miss its deadline on a busy machine
+        scheduler.after(SAMPLE_INTERVAL.toNanos(), () -> Objects.requireNonNull(Format.REPORTS));
     }
 
     private synchronized List<Symptoms.Lasting> observe(NodeSample sample, HostFacts.Jobs jobs) {

@@ -142,10 +142,12 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
                                 limit,
                                 Reach.HERE),
                         limit.multipliedBy(2));
-        lostQuorum =
-                outcome instanceof Outcome.Rejected refused
-                        ? LinkOutages.quorumIn(refused.sentence())
-                        : "";
+        if (outcome instanceof Outcome.Applied) {
+            lostQuorum = "";
+        } else if (outcome instanceof Outcome.Rejected refused
+                && refused.code() == Outcome.Code.NO_LEADER) {
+            lostQuorum = LinkOutages.quorumIn(refused.sentence());
+        }
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the requests of this node's clients by vShard. Any thread counts; one reports.
@@ -26,13 +27,13 @@ public final class LoadMeter {
     // the fields of a vShard, followed by the buckets of its response times
     private static final int WRITES = 0;
     private static final int READS = 1;
-    private static final int KIBS = 2;
-    private static final int BUCKETS = 3;
+    private static final int BUCKETS = 2;
     private static final int DURATIONS = DurationRecorder.BOUNDS_NANOS.length + 1;
     private static final int WIDTH = BUCKETS + DURATIONS;
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(VShardId.COUNT * WIDTH);
     private final RefusedShards refused = new RefusedShards();
+    private final AtomicLongArray sizes = new AtomicLongArray(VShardId.COUNT);
     private long sinceNanos;
     private long reports;
     private Map<GroupId, Long> workedBefore = Map.of();
@@ -56,9 +57,7 @@ public final class LoadMeter {
         int bucket = Arrays.binarySearch(DurationRecorder.BOUNDS_NANOS, nanos);
         counts.getAndIncrement(at + (isWrite ? WRITES : READS));
         counts.getAndIncrement(at + BUCKETS + (bucket < 0 ? -bucket - 1 : bucket));
-        if (bytes >= 1 << 10) {
-            counts.getAndAdd(at + KIBS, bytes >> 10);
-        }
+        sizes.getAndAdd(vshard.value(), bytes);
     }
 
     /// Posts the load since the last report, every few seconds. One thread calls this.
@@ -112,7 +111,7 @@ public final class LoadMeter {
                                 new VShardId(v),
                                 perSecond(taken[WRITES], micros),
                                 perSecond(taken[READS], micros),
-                                perSecond(taken[KIBS] << 10, micros)));
+                                perSecond(sizes.getAndSet(v, 0), micros)));
                 long[] all = durations.computeIfAbsent(owners.get(v), _ -> new long[DURATIONS]);
                 Arrays.setAll(all, i -> all[i] + taken[BUCKETS + i]);
             }

@@ -29,6 +29,16 @@ class LoadMeterTest {
     }
 
     @Test
+    void countsTheBytesOfSmallRequests() {
+        for (int i = 0; i < 1_000; i++) {
+            meter.answered(new VShardId(7), true, 60, 400_000);
+        }
+
+        assertThat(due(10 * SECOND, Map.of(), 0).vshards())
+                .containsExactly(new NodeLoad.VShard(new VShardId(7), 100, 0, 6_000));
+    }
+
+    @Test
     void countsPerSecondAndStartsAgainAfterEachReport() {
         for (int i = 0; i < 100; i++) {
             meter.answered(new VShardId(7), i % 2 == 0, 2048, i < 90 ? 400_000 : 9_000_000);

@@ -3,16 +3,20 @@ package dev.quorate.admin;
 import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.AdminAccess;
+import dev.quorate.admin.http.AdminPeers;
 import dev.quorate.admin.http.AdminRoutes;
 import dev.quorate.admin.http.AdminServer;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.AdminUsers;
 import dev.quorate.admin.http.BackupsService;
 import dev.quorate.admin.http.ChecksService;
+import dev.quorate.admin.http.ClusterBackupsService;
 import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.Diagnostics;
 import dev.quorate.admin.http.DiagnosticsDocument;
+import dev.quorate.admin.http.ForwardingService;
 import dev.quorate.admin.http.GroupsService;
+import dev.quorate.admin.http.HistoryService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
@@ -30,6 +34,7 @@ import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
+import io.helidon.webserver.http.HttpService;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,8 +55,17 @@ public final class NodeAdmin implements AutoCloseable {
     private final AdminServer server;
     private final BackupJobs backups;
     private final BoundMeters meters;
+    private final AdminPeers peers;
+    private final HistoryService history;
 
-    private NodeAdmin(AdminServer server, BackupJobs backups, BoundMeters meters) {
+    private NodeAdmin(
+            AdminServer server,
+            BackupJobs backups,
+            BoundMeters meters,
+            AdminPeers peers,
+            HistoryService history) {
+        this.peers = peers;
+        this.history = history;
         this.meters = meters;
         this.server = server;
         this.backups = backups;
@@ -99,11 +113,17 @@ public final class NodeAdmin implements AutoCloseable {
                         new UpgradeService(self, BuildVersion.current(), node.upgrade()),
                         new ChecksService(node),
                         new QueriesService(node));
-        AdminServer server =
-                AdminServer.start(address, secure, routes, new AdminAccess(token, users));
+        AdminPeers peers = new AdminPeers(node);
+        HistoryService history = new HistoryService(node, peers);
+        HttpService own =
+                rules -> rules.register(routes, history, new ClusterBackupsService(node, peers));
+        HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);
+        AdminServer server = AdminServer.start(address, secure, all, new AdminAccess(token, users));
         views.url = server.url();
         views.update(new ProblemList(List.of(), 0, List.of())); // starts the timers
-        return new NodeAdmin(server, backups, views.meters);
+        history.start();
+        peers.serve(own);
+        return new NodeAdmin(server, backups, views.meters, peers, history);
     }
 
     /// The address, such as `http://127.0.0.1:8081`.
@@ -114,6 +134,8 @@ public final class NodeAdmin implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        peers.close();
+        history.close();
         backups.close();
         meters.close();
     }

@@ -6,136 +6,248 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.QueriesService;
+import dev.quorate.admin.http.ReportJson;
+import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.ClusterPipeline;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 
-/// The console of a real cluster in a browser. Images of the page are in `target/screenshots`.
+/// The console of a real cluster in a browser. Images of the pages are in `target/screenshots`.
 @Tag("full")
 class ConsoleIT {
     private static final Path IMAGES = Path.of("target", "screenshots");
     private static final int WIDE = 1280;
     private static final int NARROW = 390;
-    private static final int SAMPLES = Integer.getInteger("console.samples", 8);
+    private static final int STEPS = Integer.getInteger("console.steps", 2);
+    private static final String MARKUP = "<img src=x onerror=document.title=1>";
 
     @TempDir private Path directory;
+    private Browser browser;
 
     @Test
     void consoleShowsTheClusterOnWideAndNarrowScreens() throws Exception {
         assumeTrue(Browser.isInstalled(), "Chromium is not installed");
-        try (DevProcess dev = Clusters.start(directory.resolve("cluster"), "--groups", "8");
-                Browser browser = Browser.start(directory.resolve("profile"))) {
+        try (DevProcess dev = Clusters.start(directory.resolve("cluster"), "--groups", "4");
+                Browser started = Browser.start(directory.resolve("profile"));
+                AdminClient client = new AdminClient()) {
+            browser = started;
+            ReadyFile ready = dev.ready();
+            AdminEndpoint first = endpoint(ready.nodes().getFirst());
+            client.call(first, AdminApi.GROUP_TAKE.at(3), new MoveRange(17, 18));
+            use(
+                    ready,
+                    () ->
+                            client.call(first, AdminApi.HISTORY).cluster().stream()
+                                            .filter(step -> step.writes() > 0)
+                                            .count()
+                                    >= STEPS);
+
             browser.show(WIDE, 900, "light");
-            browser.open(dev.ready().nodes().getFirst().admin() + "/");
-            use(dev.ready(), browser);
-
-            assertThat(text(browser, "#state")).isEqualTo("ready");
-            assertThat(text(browser, "#figures")).contains("3 / 3", "9 / 9");
-            assertThat(count(browser, "#map i")).isEqualTo(1024);
-            assertThat(count(browser, "#map i.leaderless")).isZero();
-            assertThat(count(browser, "#nodes tbody tr")).isEqualTo(3);
-            assertThat(count(browser, "#groups tbody tr")).isEqualTo(9);
-            browser.run("document.querySelectorAll('#map i')[17].click()");
-            assertThat(text(browser, "#chosen"))
-                    .startsWith("vShard 17: slots 272 to 287, group 2, leader node ");
-            assertThat(count(browser, "#map i.same")).isEqualTo(128);
-            browser.run("document.querySelectorAll('#map i')[17].click()");
-
-            verifyThatMovesAreShown(dev.ready().nodes().getFirst(), browser);
-            verifyLayout(browser, WIDE, "light");
-            verifyLayout(browser, WIDE, "dark");
-            verifyLayout(browser, NARROW, "light");
-            verifyLayout(browser, NARROW, "dark");
-            verifyThatTextStaysText(browser);
-
-            // when a node dies
-            Clusters.kill(dev.ready().nodes().getLast().pid());
-
-            // then the page gives the reason of the degradation
-            await("the console reports the dead node")
-                    .atMost(Clusters.READY)
-                    .until(() -> text(browser, "#problems").contains("Node 3: dead, link down"));
-            browser.show(WIDE, 900, "light");
-            browser.screenshot(IMAGES.resolve("dead-node.png"));
-            assertThat(browser.log()).isEmpty();
-        }
-    }
-
-    /// Writes and reads until the page has enough samples for its charts.
-    private static void use(ReadyFile ready, Browser browser) throws IOException {
-        try (JedisCluster jedis = Clusters.jedis(ready)) {
-            while (browser.run("return samples.length").asInt() < SAMPLES) {
-                try (ClusterPipeline requests = jedis.pipelined()) {
-                    for (int i = 0; i < 500; i++) {
-                        requests.set("key:" + i, "value");
-                        requests.get("key:" + i / 2);
-                    }
-                }
-            }
-        }
-    }
-
-    private static void verifyThatMovesAreShown(ReadyFile.Node node, Browser browser)
-            throws IOException {
-        try (AdminClient client = new AdminClient()) {
+            browser.open(first.url() + "/");
+            verifyOverview();
+            verifyNodeAndGroup(ready);
             client.call(
-                    new AdminClient.AdminEndpoint(
-                            node.admin(), AdminToken.read(Path.of(node.dir()))),
-                    AdminApi.GROUP_TAKE.at(3),
-                    new MoveRange(17, 17));
+                    first.to(2),
+                    AdminApi.BACKUP_TAKE,
+                    new BackupTarget(directory.resolve("backups").toString()));
+            visit("backups", "#jobs", "n2backupdone");
+            verifyLayout("backups");
+            verifyActivity();
+            assertThat(browser.log()).isEmpty();
+            verifySlowLog(ready);
+            verifyDeadNode(ready);
+            assertThat(browser.log()).allMatch(line -> line.contains("Failed to load resource"));
         }
-        await("the console shows the move with its progress")
-                .atMost(Clusters.READY)
-                .until(() -> text(browser, "#decisions").contains("1 of 1 vShards"));
-        assertThat(text(browser, "#decisions")).contains("2 → 3");
+    }
+
+    private static AdminEndpoint endpoint(ReadyFile.Node node) throws IOException {
+        return new AdminEndpoint(node.admin(), AdminToken.read(Path.of(node.dir())));
+    }
+
+    /// Writes and reads on all nodes until a condition holds.
+    private static void use(ReadyFile ready, Callable<Boolean> isEnough) {
+        try (JedisCluster jedis = Clusters.jedis(ready)) {
+            await("the history has the load")
+                    .atMost(Clusters.READY.plusSeconds(5L * STEPS))
+                    .until(() -> {
+                        try (ClusterPipeline requests = jedis.pipelined()) {
+                            for (int i = 0; i < 500; i++) {
+                                requests.set("key:" + i, "value");
+                                requests.get("key:" + i / 2);
+                            }
+                        }
+                        return isEnough.call();
+                    });
+        }
+    }
+
+    private void verifyOverview() throws IOException {
+        awaitText("#decisions", "g1 → g317-18 2 of 2");
+        awaitText("#state", "healthy");
+        assertThat(text("#figures")).contains("3 / 3", "5 / 5");
+        assertThat(count("#throughput path.first[d*=L]"))
+                .as("history from before the page")
+                .isOne();
+        assertThat(count("#map a")).isEqualTo(1024);
+        assertThat(count("#map .leaderless")).isZero();
+        assertThat(count("#nodes tbody tr")).isEqualTo(3);
+        assertThat(count("#groups tbody tr")).isEqualTo(5);
+        verifyLayout("cluster");
+    }
+
+    private void verifyNodeAndGroup(ReadyFile ready) throws IOException {
+        browser.run("document.querySelectorAll('#map a')[17].click()");
+        awaitText("h2.page", "Group 3");
+        assertThat(text("#details")).contains("17-18, 512-767");
+        assertThat(text("#replicas")).contains("leader", "follower");
+        assertThat(count("#replicas .good")).isEqualTo(3);
         browser.run(
                 "const list = document.querySelector('#colouring'); list.value = 'load';"
-                        + " list.dispatchEvent(new Event('change'))");
-        assertThat(text(browser, "#legend")).containsAnyOf("requests/s", "load unknown here");
-        browser.screenshot(IMAGES.resolve("load.png"));
+                        + " list.dispatchEvent(new Event('change', {bubbles: true}))");
+        awaitText("#legend", "idle");
+        verifyLayout("group");
+        browser.run("localStorage.clear()");
+
+        visit("nodes/2", "#details", ready.nodes().get(1).redis());
+        assertThat(text("#links")).contains("n1up", "n3up");
+        verifyLayout("node");
+        visit("nodes/9", "main", "no such node");
+    }
+
+    /// A transaction is too short to be seen reliably, so the page also gets a document with one.
+    private void verifyActivity() throws IOException {
+        visit("activity", "#queries", "No query is running");
         browser.run(
-                "const list = document.querySelector('#colouring'); list.value = 'leader';"
-                        + " list.dispatchEvent(new Event('change'))");
-    }
-
-    private static void verifyLayout(Browser browser, int width, String scheme) throws IOException {
-        browser.show(width, 900, scheme);
-        browser.screenshot(IMAGES.resolve("console-" + width + "-" + scheme + ".png"));
-        assertThat(browser.run("return document.documentElement.scrollWidth").asInt())
-                .as("width of the page")
-                .isEqualTo(width);
-        String dark = "return matchMedia('(prefers-color-scheme: dark)').matches";
-        assertThat(browser.run(dark).asBoolean()).isEqualTo(scheme.equals("dark"));
-    }
-
-    /// In one script, because the page replaces these texts every second.
-    private static void verifyThatTextStaysText(Browser browser) throws IOException {
-        String script =
                 """
-                const text = '<img src=x onerror=document.title=1>';
-                showHealth({ready: true, lifecycle: text}, [text]);
-                table('links', [[text, row => row]], [text]);
-                return ['#problems', '#links td'].every(place =>
-                    document.querySelector(place).textContent === text)
-                    && document.querySelectorAll('img').length === 0;
-                """;
-        assertThat(browser.run(script).asBoolean()).isTrue();
+                const real = window.fetch;
+                const documents = {
+                  'v1/transactions': %s,
+                  'v1/queries': %s};
+                window.fetch = async (path, options) =>
+                  documents[path] ? Response.json(documents[path]) : real(path, options);
+                dispatchEvent(new Event('hashchange'));
+                """
+                        .formatted(
+                                ReportJson.write(
+                                        new TransactionsDocument(
+                                                1,
+                                                1,
+                                                1,
+                                                List.of(
+                                                        new TransactionsDocument.LockHolder(
+                                                                1,
+                                                                "0123456789abcdef",
+                                                                2,
+                                                                3L,
+                                                                "in doubt",
+                                                                4200,
+                                                                "17, 99")),
+                                                List.of(
+                                                        new TransactionsDocument.LockWaiter(
+                                                                1, "write", null, 900, "17")),
+                                                List.of(
+                                                        new TransactionsDocument.UnfinishedCommit(
+                                                                3,
+                                                                "fedcba9876543210",
+                                                                80,
+                                                                List.of(2L))),
+                                                List.of(4L),
+                                                List.of())),
+                                ReportJson.write(
+                                        new QueriesService.QueriesDocument(
+                                                List.of(
+                                                        new QueriesService.ListedQuery(
+                                                                "00000000000000a1",
+                                                                2,
+                                                                MARKUP,
+                                                                1500,
+                                                                1024,
+                                                                "")),
+                                                List.of()))));
+        awaitText("#queries", MARKUP);
+        assertThat(text("#holders")).contains("in doubt4,200 msg1g3n217, 99", "Without g4");
+        assertThat(text("#waiters")).contains("write–900 msg117");
+        assertThat(text("#commits")).contains("80 msg3g2");
+        verifyLayout("activity");
     }
 
-    private static String text(Browser browser, String selector) throws IOException {
-        return browser.run("return document.querySelector('" + selector + "').textContent")
+    private void verifySlowLog(ReadyFile ready) throws IOException {
+        try (Jedis jedis =
+                new Jedis(
+                        HostAndPort.from(ready.nodes().get(1).redis()),
+                        DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())) {
+            jedis.configSet("slowlog-log-slower-than", "0");
+            jedis.echo(MARKUP);
+        }
+        visit("slowlog", "#login", "needs the role operator");
+        verifyLayout("login");
+        String token = Files.readString(Path.of(ready.nodes().getFirst().dir(), "admin.token"));
+        browser.run(
+                "document.querySelector('input').value = '%s'; document.querySelector('button').click()"
+                        .formatted(token.strip()));
+        awaitText("#commands", "ECHO " + MARKUP);
+        verifyLayout("slowlog");
+    }
+
+    private void verifyDeadNode(ReadyFile ready) throws IOException {
+        Clusters.kill(ready.nodes().getLast().pid());
+        visit("", "#nodes", "n3down");
+        awaitText("#problems", "n3");
+        assertThat(text("#state")).contains("problem");
+        assertThat(text("#groups")).contains("2 of 3 up").doesNotContain("healthy");
+        assertThat(text("#throughput")).contains("Without n3");
+        verifyLayout("dead-cluster");
+        visit("nodes/3", "#links", "not reachable");
+        verifyLayout("dead-node");
+    }
+
+    private void verifyLayout(String page) throws IOException {
+        assertThat(count("img")).as("elements made of users' text").isZero();
+        verifyWidth(page, NARROW, "dark");
+        verifyWidth(page, WIDE, "light");
+    }
+
+    private void verifyWidth(String page, int width, String scheme) throws IOException {
+        browser.show(width, 900, scheme);
+        browser.screenshot(IMAGES.resolve(page + "-" + width + ".png"));
+        assertThat(browser.run("return document.documentElement.scrollWidth").asInt())
+                .as("width of the page %s", page)
+                .isEqualTo(width);
+    }
+
+    private void visit(String page, String selector, String expected) throws IOException {
+        browser.run("location.hash = '#/" + page + "'");
+        awaitText(selector, expected);
+    }
+
+    private void awaitText(String selector, String expected) {
+        await().atMost(Clusters.READY)
+                .untilAsserted(() -> assertThat(text(selector)).as(selector).contains(expected));
+    }
+
+    private String text(String selector) throws IOException {
+        return browser.run("return document.querySelector('" + selector + "')?.textContent ?? ''")
                 .asText();
     }
 
-    private static int count(Browser browser, String selector) throws IOException {
+    private int count(String selector) throws IOException {
         return browser.run("return document.querySelectorAll('" + selector + "').length").asInt();
     }
 }

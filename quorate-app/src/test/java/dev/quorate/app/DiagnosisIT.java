@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.quorate.admin.http.AdminClient;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
@@ -57,6 +58,9 @@ class DiagnosisIT {
                 }
             }
             verifySlowLog(home);
+            try (AdminClient client = new AdminClient()) {
+                new AnyNodeCases(ready, client, DiagnosisIT::run).verify(directory);
+            }
             String joinToken = run("token", "create", "--dir=" + home).strip();
             NodeProcess.stop(
                     ProcessHandle.of(ready.nodes().get(2).pid()).orElseThrow(),

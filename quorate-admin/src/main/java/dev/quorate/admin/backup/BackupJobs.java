@@ -323,8 +323,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if there is none
     public void cancelBackup() {
         if (!cancel("backup")) {
-            throw new IllegalArgumentException(
-                    "This node is not writing a backup: name the node that does, with --admin.");
+            throw new IllegalArgumentException("No node that has replied is writing a backup.");
         }
     }
 

@@ -80,7 +80,7 @@ public final class AdminAccess implements Filter {
     public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
         Method method = request.prologue().method();
         String path = request.path().path();
-        String shownPath = request.path().rawPath();
+        String shownPath = shownPath(request);
         boolean isGet = method.equals(Method.GET) || method.equals(Method.HEAD);
         AdminRoute<?, ?> route = AdminApi.find(isGet ? "GET" : method.text(), path);
         // without a route: a file of the console, or status 404
@@ -88,7 +88,9 @@ public final class AdminAccess implements Filter {
         AdminRole needed = route == null ? otherwise : route.role();
         List<Trait> traits = route == null ? List.of() : route.traits();
         boolean isReading = needed == AdminRole.VIEWER;
-        if (isReading && (traits.contains(Trait.OPEN) || isLocal(request))) {
+        // without a credential, other hosts must not cause traffic on the links
+        boolean isForwarded = request.query().contains(ForwardingService.PARAMETER);
+        if (isReading && ((traits.contains(Trait.OPEN) && !isForwarded) || isLocal(request))) {
             chain.proceed();
             return;
         }
@@ -107,7 +109,7 @@ public final class AdminAccess implements Filter {
                     "This node cannot confirm its users, because group 0 does not reply. Ask"
                             + " another node, or use this node's own token (file admin.token).");
         } else if (!isAllowed) {
-            refuse(response, user, needed);
+            refuse(request, response, user, needed);
         } else if (isReading) {
             chain.proceed();
             return;
@@ -128,6 +130,12 @@ public final class AdminAccess implements Filter {
         } else if (hasCredential || !isReading) {
             audit.unknown(what, response.status().code());
         }
+    }
+
+    /// The path for the audit log, with the node that was to answer.
+    private static String shownPath(RoutingRequest request) {
+        String node = request.query().first(ForwardingService.PARAMETER).orElse("");
+        return request.path().rawPath() + (node.matches("[nN]?\\d{1,18}") ? "?node=" + node : "");
     }
 
     /// The user whose credential the request has; null without one.
@@ -159,7 +167,10 @@ public final class AdminAccess implements Filter {
     }
 
     private static void refuse(
-            RoutingResponse response, AdminUsers.@Nullable User user, AdminRole needed) {
+            RoutingRequest request,
+            RoutingResponse response,
+            AdminUsers.@Nullable User user,
+            AdminRole needed) {
         if (user != null) {
             send(
                     response,
@@ -168,7 +179,11 @@ public final class AdminAccess implements Filter {
                             .formatted(user.name(), user.role().text(), needed.text()));
             return;
         }
-        response.header(HeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Quorate\", Bearer");
+        // the console asks for a token itself; Basic would open the browser's dialog
+        boolean isScript = request.headers().contains(HeaderNames.create("X-Requested-With"));
+        response.header(
+                HeaderNames.WWW_AUTHENTICATE,
+                isScript ? "Bearer" : "Basic realm=\"Quorate\", Bearer");
         send(
                 response,
                 Status.UNAUTHORIZED_401,

@@ -102,6 +102,24 @@ public final class AdminApi {
                             QueriesService.QueriesDocument.class,
                             "Cancels a query");
 
+    public static final AdminRoute<NoFields, HistoryDocument> HISTORY =
+            get(
+                            "/v1/history",
+                            VIEWER,
+                            HistoryDocument.class,
+                            "Rates and latencies of all nodes in the last hour")
+                    .parameter(
+                            "after",
+                            "query",
+                            "integer",
+                            "only later steps; in seconds since the Unix epoch");
+    public static final AdminRoute<NoFields, ClusterBackupsService.ClusterBackups> CLUSTER_BACKUPS =
+            get(
+                    "/v1/backups/cluster",
+                    VIEWER,
+                    ClusterBackupsService.ClusterBackups.class,
+                    "Last backup, schedule and archive of the cluster, and the jobs of all nodes");
+
     public static final AdminRoute<NoFields, SlowLogDocument> SLOW_LOG =
             get(
                     "/v1/slowlog",
@@ -164,7 +182,7 @@ public final class AdminApi {
                             "/v1/groups/{group}/transfer",
                             OPERATOR,
                             ActionResult.class,
-                            "Transfers the leadership of a group that this node leads")
+                            "Transfers the leadership of a group")
                     .with(Trait.OPEN_LOCALLY)
                     .parameter(
                             "to",
@@ -285,7 +303,7 @@ public final class AdminApi {
                     "/v1/backups/cancel",
                     OPERATOR,
                     Done.class,
-                    "Ends the backup that the node is writing");
+                    "Ends the backup that a node is writing");
     public static final AdminRoute<NoFields, Done> RESTORE_CANCEL =
             post(
                     "/v1/backups/cancel-restore",

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int OK = 200;
-    private static final int UNAUTHORIZED = 401;
+    private static final int GATEWAY_TIMEOUT = 504;
 
     private final AdminHttp http;
     private final Duration timeout;
@@ -33,7 +33,22 @@ public final class AdminClient implements AutoCloseable {
     ///
     /// @param url `http://host:port`
     /// @param token null if none is available: then only reading works
-    public record AdminEndpoint(String url, @Nullable AdminToken token) {}
+    /// @param node the node that is to answer, over its link; null for the one at `url`
+    public record AdminEndpoint(String url, @Nullable AdminToken token, @Nullable Long node) {
+        public AdminEndpoint(String url, @Nullable AdminToken token) {
+            this(url, token, null);
+        }
+
+        /// Another node of the cluster, reached through this address.
+        public AdminEndpoint to(long other) {
+            return new AdminEndpoint(url, token, other);
+        }
+
+        private URI uri(String path) {
+            String parameter = (path.contains("?") ? "&" : "?") + ForwardingService.PARAMETER;
+            return URI.create(url + path + (node == null ? "" : parameter + "=" + node));
+        }
+    }
 
     /// The node refused the request; the message is its explanation.
     public static final class Refused extends IOException {
@@ -72,7 +87,7 @@ public final class AdminClient implements AutoCloseable {
 
     /// Requests the transfer of a group's leadership.
     ///
-    /// @param endpoint the node that leads it
+    /// @param endpoint any node; before cluster version 4, the leader
     /// @param target the new leader; null for the most suitable follower
     /// @throws IOException if the node does not reply, or needs a credential
     public ActionResult transfer(AdminEndpoint endpoint, long group, @Nullable Long target)
@@ -86,7 +101,10 @@ public final class AdminClient implements AutoCloseable {
                         .header(AdminRoutes.ACTION_HEADER, "transfer")
                         .build();
         HttpResponse<String> response = http.send(endpoint.url(), request);
-        if (response.statusCode() == UNAUTHORIZED) {
+        if (response.statusCode() == GATEWAY_TIMEOUT) {
+            return ActionResult.unknown(String.valueOf(refused(response).getMessage()));
+        }
+        if (!ReportJson.MAPPER.readTree(response.body()).has("outcome")) {
             throw refused(response);
         }
         return ReportJson.read(response.body(), route.reply());
@@ -100,7 +118,7 @@ public final class AdminClient implements AutoCloseable {
     private <Q> HttpRequest.Builder request(
             AdminEndpoint endpoint, AdminRoute<Q, ?> route, Q body) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(endpoint.url() + route.path())).timeout(timeout);
+                HttpRequest.newBuilder(endpoint.uri(route.path())).timeout(timeout);
         if (route.method().equals("POST")) {
             request.POST(
                     body instanceof NoFields
@@ -115,6 +133,12 @@ public final class AdminClient implements AutoCloseable {
         HttpResponse<String> response = http.send(endpoint.url(), request);
         if (response.statusCode() != OK) {
             throw refused(response);
+        }
+        if (endpoint.node() != null
+                && response.headers().firstValue(ForwardingService.ANSWERED_BY).isEmpty()) {
+            throw new Refused(
+                    "%s has an earlier build, which cannot ask node %d: name that node in --admin."
+                            .formatted(endpoint.url(), endpoint.node()));
         }
         return response.body();
     }

@@ -5,6 +5,7 @@ import io.helidon.webserver.ListenerConfig;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.WebServerConfig;
 import io.helidon.webserver.http.HttpRouting;
+import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -39,7 +40,7 @@ public final class AdminServer implements AutoCloseable {
     public static AdminServer start(
             InetSocketAddress bind,
             @Nullable TlsListener secure,
-            AdminRoutes routes,
+            HttpService routes,
             AdminAccess access) {
         requireFree(bind);
         WebServerConfig.Builder config =
@@ -77,7 +78,7 @@ public final class AdminServer implements AutoCloseable {
     private static void configure(
             ListenerConfig.Builder listener,
             TlsListener secure,
-            AdminRoutes routes,
+            HttpService routes,
             AdminAccess access) {
         InetSocketAddress bind = secure.bind();
         listener.address(bind.getAddress())

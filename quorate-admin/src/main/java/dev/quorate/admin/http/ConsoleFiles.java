@@ -9,18 +9,38 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Supplier;
 
-/// The console: a page for browsers that shows the node's documents. It loads nothing from other
-/// hosts, and its security policy makes the browser enforce that. Also the interface's OpenAPI
-/// document.
+/// The console: a page for browsers that shows the cluster. It loads nothing from other hosts, and
+/// its security policy makes the browser enforce that. Also the interface's OpenAPI document.
 final class ConsoleFiles implements HttpService {
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+    /// The scripts that `console.js` imports.
+    static final List<String> MODULES =
+            List.of(
+                    "activity",
+                    "api",
+                    "backups",
+                    "charts",
+                    "dom",
+                    "format",
+                    "group",
+                    "map",
+                    "node",
+                    "overview",
+                    "slowlog",
+                    "tables");
+
     @Override
     public void routing(HttpRules rules) {
+        for (String name : MODULES) {
+            String script = "console/" + name + ".js";
+            rules.get("/" + script, file(script, "text/javascript; charset=utf-8"));
+        }
         rules.get("/", file("console/index.html", "text/html; charset=utf-8"))
                 .get("/console.css", file("console/console.css", "text/css; charset=utf-8"))
                 .get("/console.js", file("console/console.js", "text/javascript; charset=utf-8"))

@@ -21,7 +21,7 @@ public record GroupsDocument(List<Group> groups, List<Move> moves) {
     /// @param vshards number of vShards that it owns
     /// @param leader null while no leader is known
     /// @param replicas the nodes that have its replicas
-    /// @param load null if this node does not know it; the leader of group 0 does
+    /// @param load null while the leader of group 0 does not know it, or does not reply
     /// @param mergingInto the group that gets its vShards before it is removed; null for none
     /// @param constraints conditions on the nodes with replicas; null for none
     /// @param misplaced nodes with a replica that do not satisfy them
@@ -68,6 +68,26 @@ public record GroupsDocument(List<Group> groups, List<Move> moves) {
     /// Whether the node that made this document knows the load.
     public boolean hasLoad() {
         return groups.stream().anyMatch(group -> group.load() != null);
+    }
+
+    /// The same groups with the load that another node knows.
+    GroupsDocument withLoadOf(GroupsDocument other) {
+        Map<Long, @Nullable Load> loads = new TreeMap<>();
+        other.groups().forEach(group -> loads.put(group.id(), group.load()));
+        return new GroupsDocument(
+                groups.stream()
+                        .map(one ->
+                                new Group(
+                                        one.id(),
+                                        one.vshards(),
+                                        one.leader(),
+                                        one.replicas(),
+                                        loads.get(one.id()),
+                                        one.mergingInto(),
+                                        one.constraints(),
+                                        one.misplaced()))
+                        .toList(),
+                moves);
     }
 
     static GroupsDocument of(Quorate node) {

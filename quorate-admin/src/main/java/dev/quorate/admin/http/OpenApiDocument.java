@@ -103,6 +103,14 @@ final class OpenApiDocument {
             }
         }
         all.addAll(route.parameters());
+        if (all.stream().noneMatch(one -> one.name().equals(ForwardingService.PARAMETER))) {
+            all.add(
+                    new Parameter(
+                            ForwardingService.PARAMETER,
+                            "query",
+                            "integer",
+                            "the node that is to answer, over its link"));
+        }
         return all;
     }
 

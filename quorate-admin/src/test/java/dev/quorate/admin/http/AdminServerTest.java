@@ -62,7 +62,8 @@ class AdminServerTest {
             for (String open : List.of("/health/live", "/metrics")) {
                 assertThat(get(server, open, "").statusCode()).as(open).isEqualTo(200);
             }
-            for (String guarded : List.of("/", "/v1/vshards", "/v1/cluster-info")) {
+            for (String guarded :
+                    List.of("/", "/v1/vshards", "/v1/cluster-info", "/metrics?node=2")) {
                 HttpResponse<String> refused = get(server, guarded, "Bearer wrong");
                 assertThat(refused.statusCode()).as(guarded).isEqualTo(401);
                 assertThat(refused.body()).contains("QUORATE_ADMIN_TOKEN");

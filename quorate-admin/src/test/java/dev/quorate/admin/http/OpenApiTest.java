@@ -67,6 +67,8 @@ class OpenApiTest {
                         new ChecksService(null),
                         new QueriesService(null))
                 .routing(recorder(served));
+        new HistoryService(null, null).routing(recorder(served));
+        new ClusterBackupsService(null, null).routing(recorder(served));
         List<String> expected =
                 new ArrayList<>(
                         List.of(
@@ -74,6 +76,7 @@ class OpenApiTest {
                                 "/console.css GET",
                                 "/console.js GET",
                                 "/favicon.ico GET"));
+        ConsoleFiles.MODULES.forEach(name -> expected.add("/console/" + name + ".js GET"));
         for (AdminRoute<?, ?> route : AdminApi.ALL) {
             expected.add(name(route));
             if (route.has(AdminRoute.Trait.TRAILING_SLASH)) {
@@ -113,7 +116,7 @@ class OpenApiTest {
                         paths.get("/v1/groups/{group}/transfer")
                                 .at("/post/parameters")
                                 .findValuesAsText("name"))
-                .containsExactly("group", "to", "X-Quorate-Wish");
+                .containsExactly("group", "to", "X-Quorate-Wish", "node");
     }
 
     private static String name(AdminRoute<?, ?> route) {

@@ -3,8 +3,11 @@ package dev.quorate.app.cli;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests;
+import dev.quorate.admin.http.AdminRoute;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
+import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.ClusterLocator;
 import dev.quorate.app.cluster.CommandFailure;
@@ -18,10 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -170,6 +176,41 @@ final class AdminOptions {
             throw new CommandFailure(String.join("; ", errors.stream().distinct().toList()));
         }
         return answers;
+    }
+
+    /// Sends a read to each node of the cluster: to the given addresses, and through the first of
+    /// them that answers to the other nodes.
+    ///
+    /// @param errors receives the errors of addresses and nodes that do not answer
+    /// @param author the id of the node that has written an answer
+    <T> List<T> everyNode(
+            AdminRoute<AdminRequests.NoFields, T> route,
+            ToLongFunction<T> author,
+            List<String> errors) {
+        Map<Long, T> answers = new LinkedHashMap<>();
+        List<AdminEndpoint> answering =
+                all(
+                        (client, endpoint) -> {
+                            T answer = client.call(endpoint, route);
+                            answers.put(author.applyAsLong(answer), answer);
+                            return endpoint;
+                        },
+                        errors);
+        AdminEndpoint entry = answering.getFirst();
+        try (AdminClient client = new AdminClient()) {
+            for (NodesDocument.Node node : client.call(entry, AdminApi.NODES).nodes()) {
+                if (!answers.containsKey(node.id()) && !node.state().equals("decommissioned")) {
+                    try {
+                        answers.put(node.id(), client.call(entry.to(node.id()), route));
+                    } catch (AdminClient.Refused e) {
+                        errors.add(String.valueOf(e.getMessage()));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        }
+        return List.copyOf(answers.values());
     }
 
     /// Waits until the cluster has completed something, and shows the progress.

@@ -45,7 +45,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIRECTORY", arity = "0..1", description = "A directory for backups.")
     private Path target = Path.of("");
 
-    @Option(names = "--cancel", description = "Ends the backup that the node is writing.")
+    @Option(names = "--cancel", description = "Ends the backup that any node is writing.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli

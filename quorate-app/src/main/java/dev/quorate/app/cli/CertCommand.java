@@ -52,8 +52,7 @@ public final class CertCommand {
         public Integer call() {
             List<String> errors = new ArrayList<>();
             List<SecurityDocument> documents =
-                    options.all(
-                            (client, endpoint) -> client.call(endpoint, AdminApi.SECURITY), errors);
+                    options.everyNode(AdminApi.SECURITY, SecurityDocument::nodeId, errors);
             options.print(documents, SecurityTables.certificates(documents, errors));
             return 0;
         }
@@ -116,9 +115,30 @@ public final class CertCommand {
                                 + " ${DEFAULT-VALUE}).")
         private int days;
 
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "Renews the certificate of this node, through any other.")
+        private @Nullable Long node;
+
         @Override
         public Integer call() {
             Path ca = authority;
+            Long named = node;
+            if (ca != null && named != null) {
+                throw new CommandFailure("--ca renews the files in --dir; leave out --node.");
+            }
+            if (named != null) {
+                Done done =
+                        options.first((client, endpoint) -> {
+                            // an earlier build would renew its own certificate; this read fails
+                            // there
+                            client.call(endpoint.to(named), AdminApi.SECURITY);
+                            return client.call(endpoint.to(named), AdminApi.CERTIFICATE_RENEW);
+                        });
+                options.print(List.of(done), done.done() + "\n");
+                return 0;
+            }
             if (ca != null) {
                 Done done = offline(ca);
                 options.print(done, done.done() + "\n");

@@ -42,8 +42,8 @@ public final class DebugCommand implements Runnable {
                         + " its files, and the end of its log.",
                 "Keys, tokens, passwords and users' data are left out; the file README.txt in it"
                         + " has the details.",
-                "Nodes that do not run are included with their files if --dir leads to them. Name"
-                        + " nodes on other hosts in --admin; they need the role operator.",
+                "One node collects from all; this needs the role operator. Nodes that do not run"
+                        + " are included with their files if --dir leads to them.",
             })
     static final class Bundle implements Callable<Integer> {
         private static final DateTimeFormatter STAMP =

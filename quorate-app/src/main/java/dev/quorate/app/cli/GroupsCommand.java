@@ -44,7 +44,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private static int list(AdminOptions options) {
-        // only one node knows the load
+        // before cluster version 4, only one node knows the load
         List<GroupsDocument> documents =
                 options.all(
                         (client, endpoint) -> client.call(endpoint, AdminApi.GROUPS),

@@ -57,8 +57,9 @@ public final class RebalanceCommand implements Callable<Integer> {
         throw new CommandFailure(
                 leader == null
                         ? "Group 0 has no leader, so no node knows the load. Try again later."
-                        : ("Only the leader of group 0 knows the load, a few seconds after its"
-                                        + " election: ask node %d, with --admin or --dir.")
+                        : ("The load is not known yet: node %d, the leader of group 0, has it a few"
+                                        + " seconds after its election. Before cluster version 4, name that"
+                                        + " node in --admin.")
                                 .formatted(leader));
     }
 

@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "slowlog",
         description = {
-            "Shows the latest slow commands of Redis clients, and where their time went.",
+            "Shows the latest slow commands of Redis clients on all nodes, and where their time"
+                    + " went.",
             "WAITED is the time before a write was in the log of its group's leader, LOG the time"
                     + " until a majority had it on disk, and APPLY the time until it was executed.",
             "The settings redis.slowlog-threshold and redis.slowlog-length decide what is kept."
@@ -34,7 +35,7 @@ public final class SlowLogCommand implements Callable<Integer> {
     public Integer call() {
         List<String> errors = new ArrayList<>();
         List<SlowLogDocument> answers =
-                options.all((client, endpoint) -> client.call(endpoint, AdminApi.SLOW_LOG), errors);
+                options.everyNode(AdminApi.SLOW_LOG, SlowLogDocument::node, errors);
         options.print(answers, table(answers, errors));
         return 0;
     }

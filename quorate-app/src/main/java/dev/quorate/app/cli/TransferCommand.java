@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +59,7 @@ public final class TransferCommand implements Callable<Integer> {
         return reply.outcome() == ActionResult.Result.DONE ? 0 : Main.FAILED;
     }
 
-    /// The admin interface of the group's leader: only the leader can transfer its leadership.
+    /// The admin interface of the group's leader, or else one that passes the request on to it.
     private AdminEndpoint leader(AdminClient client) {
         NodeReport seen = options.report(client, new ArrayList<>());
         NodeReport.Group wanted =
@@ -74,7 +75,9 @@ public final class TransferCommand implements Callable<Integer> {
                             + " has no known leader, so its leadership cannot be transferred.");
         }
         List<String> errors = new ArrayList<>();
-        for (AdminEndpoint endpoint : options.cluster()) {
+        List<AdminEndpoint> given = options.cluster();
+        for (AdminEndpoint endpoint :
+                Stream.concat(given.stream(), given.stream().map(one -> one.to(leader))).toList()) {
             try {
                 if (client.call(endpoint, AdminApi.STATUS).nodeId() == leader) {
                     return endpoint;
@@ -88,8 +91,9 @@ public final class TransferCommand implements Callable<Integer> {
                         + leader
                         + " leads group "
                         + group
-                        + ", but none of the known admin addresses belongs to it: give it with"
-                        + " --admin."
-                        + (errors.isEmpty() ? "" : " " + String.join("; ", errors)));
+                        + ", but does not answer."
+                        + (errors.isEmpty()
+                                ? ""
+                                : " " + String.join("; ", errors.stream().distinct().toList())));
     }
 }

@@ -33,7 +33,7 @@ public final class UpgradeCommand {
             description = {
                 "Shows the cluster version in use, those that each node supports, and whether nodes"
                         + " can return to their previous build.",
-                "Builds are shown for the nodes that are asked: name them all in --admin.",
+                "Before cluster version 4, builds are shown only for the nodes in --admin.",
             })
     static final class ShowStatus implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
@@ -41,9 +41,7 @@ public final class UpgradeCommand {
         @Override
         public Integer call() {
             List<UpgradeDocument> answers =
-                    options.all(
-                            (client, node) -> client.call(node, AdminApi.UPGRADE),
-                            new ArrayList<>());
+                    options.everyNode(AdminApi.UPGRADE, UpgradeDocument::node, new ArrayList<>());
             options.print(answers, table(answers));
             return 0;
         }

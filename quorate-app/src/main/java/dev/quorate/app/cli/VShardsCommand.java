@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
         description = {
             "Lists the vShards: their group, its leader, what clients do with them per second, and"
                     + " the group that they are moving to.",
-            "Only the leader of group 0 has the load: ask that node, or several.",
         })
 public final class VShardsCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();
@@ -74,8 +73,8 @@ public final class VShardsCommand implements Callable<Integer> {
                         .orElse(documents.getFirst());
         if (busiest != null && vshards.loads() == null) {
             throw new CommandFailure(
-                    "No node that was asked has the load. Ask the leader of group 0, with --admin"
-                            + " or --dir, a few seconds after its election.");
+                    "The load is not known yet: the leader of group 0 has it a few seconds after"
+                            + " its election. Before cluster version 4, name that node in --admin.");
         }
         GroupsDocument groups =
                 options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,28 +79,18 @@ public final class DebugBundle {
     /// @throws CommandFailure if nothing can be read
     public static DebugBundle collect(List<Source> sources) {
         DebugBundle bundle = new DebugBundle();
-        Map<Long, String> others = new LinkedHashMap<>();
+        Map<Long, AdminEndpoint> others = new LinkedHashMap<>();
         try (AdminClient client = new AdminClient(TIMEOUT)) {
             for (Source source : sources) {
                 bundle.add(client, source, others);
             }
+            others.forEach((id, endpoint) -> bundle.addOverLink(client, id, endpoint));
         }
         if (bundle.files.isEmpty()) {
             throw new CommandFailure(
                     "No node answers, and there are no files of one: "
                             + String.join("; ", bundle.missing));
         }
-        Set<String> asked = new HashSet<>();
-        sources.forEach(source -> asked.add(source.endpoint().url()));
-        others.forEach((id, admin) -> {
-            if (!bundle.nodes.contains("n" + id)) {
-                bundle.missing.add(
-                        asked.contains("http://" + admin)
-                                ? "n" + id + " does not answer"
-                                : "n%d was not asked; its admin address is %s"
-                                        .formatted(id, admin.isEmpty() ? "unknown" : admin));
-            }
-        });
         return bundle;
     }
 
@@ -115,8 +104,19 @@ public final class DebugBundle {
         return missing;
     }
 
-    /// @param others receives the admin address of each node of the cluster, by id
-    private void add(AdminClient client, Source source, Map<Long, String> others) {
+    private void addOverLink(AdminClient client, long id, AdminEndpoint endpoint) {
+        if (nodes.contains("n" + id)) {
+            return;
+        }
+        try {
+            addRunning(client, endpoint, client.call(endpoint, AdminApi.NODES));
+        } catch (IOException e) {
+            missing.add("n%d does not answer: %s".formatted(id, e.getMessage()));
+        }
+    }
+
+    /// @param others receives a way to each node of the cluster, by id
+    private void add(AdminClient client, Source source, Map<Long, AdminEndpoint> others) {
         AdminEndpoint endpoint = source.endpoint();
         NodesDocument known;
         try {
@@ -126,11 +126,15 @@ public final class DebugBundle {
             addStopped(source);
             return;
         }
+        known.nodes().forEach(node -> others.putIfAbsent(node.id(), endpoint.to(node.id())));
+        addRunning(client, endpoint, known);
+    }
+
+    private void addRunning(AdminClient client, AdminEndpoint endpoint, NodesDocument known) {
         String name = "n" + known.seenBy();
         if (!nodes.add(name)) {
             return; // it was named twice
         }
-        known.nodes().forEach(node -> others.putIfAbsent(node.id(), node.admin()));
         put(name, "nodes.json", () -> ReportJson.write(known));
         put(name, "status.json", () -> client.text(endpoint, AdminApi.STATUS));
         put(name, "cluster-info.json", () -> client.text(endpoint, AdminApi.CLUSTER_INFO));

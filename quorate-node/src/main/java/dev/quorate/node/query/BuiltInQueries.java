@@ -55,7 +55,10 @@ public final class BuiltInQueries {
 
     /// These must work on a node that has too many queries.
     static boolean isForOperators(String name) {
-        return name.equals(LIST) || name.equals(CANCEL) || name.equals(HEALTH);
+        return name.equals(LIST)
+                || name.equals(CANCEL)
+                || name.equals(HEALTH)
+                || name.startsWith("quorate.admin.");
     }
 
     private record OnHost<P>(String name, Codec<P> results, LongFunction<P> body)

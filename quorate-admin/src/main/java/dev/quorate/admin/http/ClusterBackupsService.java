@@ -1,0 +1,59 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.node.Quorate;
+import dev.quorate.types.NodeId;
+import io.helidon.webserver.http.HttpRules;
+import io.helidon.webserver.http.HttpService;
+import java.util.List;
+import java.util.Map;
+
+/// The backup settings of the cluster, and the jobs of all nodes, over HTTP.
+public final class ClusterBackupsService implements HttpService {
+    private final Quorate node;
+    private final AdminPeers peers;
+
+    /// The document at `/v1/backups/cluster`. What is not set is empty.
+    ///
+    /// @param lastBackup time of the last complete backup, in ISO 8601
+    /// @param scheduleInterval in ISO 8601
+    /// @param unanswered nodes whose jobs are not known
+    public record ClusterBackups(
+            String lastBackup,
+            String scheduleDirectory,
+            String scheduleInterval,
+            String archiveDirectory,
+            List<NodeJob> nodes,
+            List<Long> unanswered) {}
+
+    /// The last backup or restore of a node.
+    public record NodeJob(long node, BackupProgress job) {}
+
+    public ClusterBackupsService(Quorate node, AdminPeers peers) {
+        this.node = node;
+        this.peers = peers;
+    }
+
+    @Override
+    public void routing(HttpRules rules) {
+        AdminApi.CLUSTER_BACKUPS.serve(rules, this::document);
+    }
+
+    private ClusterBackups document() {
+        List<NodeId> members = peers.members();
+        Map<NodeId, BackupProgress> jobs = peers.read(members, AdminApi.BACKUPS);
+        return new ClusterBackups(
+                line("cluster.backup.last", 0),
+                line("cluster.backup.schedule", 0),
+                line("cluster.backup.schedule", 1),
+                line("cluster.archive", 0),
+                jobs.entrySet().stream()
+                        .map(one -> new NodeJob(one.getKey().value(), one.getValue()))
+                        .toList(),
+                members.stream().filter(id -> !jobs.containsKey(id)).map(NodeId::value).toList());
+    }
+
+    private String line(String setting, int index) {
+        return node.queries().sharedSetting(setting).lines().skip(index).findFirst().orElse("");
+    }
+}

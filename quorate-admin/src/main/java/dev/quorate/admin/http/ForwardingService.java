@@ -1,0 +1,206 @@
+package dev.quorate.admin.http;
+
+import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
+import dev.quorate.admin.http.InMemoryHttp.HttpCall;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Method;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.HttpRules;
+import io.helidon.webserver.http.HttpService;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a request to the node that `?node=` names, or to the one that its route needs (ADR 56).
+/// Must be registered before the routes, which get all other requests.
+public final class ForwardingService implements HttpService {
+    /// The query parameter that names the node to answer.
+    static final String PARAMETER = "node";
+
+    /// The header with the id of the node that has answered in place of the asked one.
+    static final String ANSWERED_BY = "X-Quorate-Node";
+
+    private static final Pattern NODE = Pattern.compile("[nN]?([1-9]\\d{0,17})");
+    private static final Pattern GROUP = Pattern.compile("/v1/groups/[gG]?(\\d{1,18})/.*");
+    private static final Duration READ_DEADLINE = Duration.ofSeconds(8);
+    private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
+
+    private final Quorate node;
+    private final AdminPeers peers;
+
+    public ForwardingService(Quorate node, AdminPeers peers) {
+        this.node = node;
+        this.peers = peers;
+    }
+
+    @Override
+    public void routing(HttpRules rules) {
+        rules.any(this::handle);
+    }
+
+    private void handle(ServerRequest request, ServerResponse response) {
+        AdminRoute<?, ?> route = AdminApi.find(method(request), request.path().path());
+        if (route == null) {
+            response.next();
+        } else if (request.query().contains(PARAMETER)) {
+            toNamedNode(request, response);
+        } else if (!peers.isAvailable() || !toNeededNode(route, request, response)) {
+            response.next();
+        }
+    }
+
+    private void toNamedNode(ServerRequest request, ServerResponse response) {
+        NodeId target = nodeIn(request, PARAMETER);
+        if (target == null) {
+            refuse(response, Status.BAD_REQUEST_400, "\"node\" must be a node's id, such as 2.");
+        } else if (target.equals(node.view().self())) {
+            response.header(ANSWERED_BY, Long.toString(target.value())).next();
+        } else if (node.view().node(target) == null) {
+            refuse(
+                    response,
+                    Status.NOT_FOUND_404,
+                    "There is no node %d; `quorate nodes` lists them.".formatted(target.value()));
+        } else if (!peers.isAvailable()) {
+            refuse(
+                    response,
+                    Status.CONFLICT_409,
+                    "Before cluster version 4, node %d answers only at its own admin address."
+                            .formatted(target.value()));
+        } else if (!peers.isRunning(target)) {
+            refuse(
+                    response,
+                    Status.SERVICE_UNAVAILABLE_503,
+                    "Node %d is down, or has no link to this one.".formatted(target.value()));
+        } else {
+            forward(target, request, response);
+        }
+    }
+
+    /// @return false if this node's route is to answer
+    private boolean toNeededNode(
+            AdminRoute<?, ?> route, ServerRequest request, ServerResponse response) {
+        if (route.equals(AdminApi.GROUPS)) {
+            GroupsDocument other = fromMetadataLeader(AdminApi.GROUPS);
+            return other != null && sent(response, GroupsDocument.of(node).withLoadOf(other));
+        }
+        if (route.equals(AdminApi.VSHARDS)) {
+            VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
+            VShardsDocument own = VShardsDocument.of(node.view(), node.load());
+            return other != null
+                    && sent(
+                            response,
+                            new VShardsDocument(own.epoch(), own.groups(), other.loads()));
+        }
+        if (route.equals(AdminApi.PLAN)) {
+            return sent(response, fromMetadataLeader(AdminApi.PLAN));
+        }
+        if (route.equals(AdminApi.WHAT_IF)) {
+            NodeId leaver = ifOther(nodeIn(request, "decommission"));
+            return leaver != null
+                    && sent(response, peers.read(leaver, route.query(request.query().rawValue())));
+        }
+        NodeId target = null;
+        if (route.equals(AdminApi.GROUP_TRANSFER)) {
+            Matcher group = GROUP.matcher(request.path().path());
+            target = group.matches() ? leader(new GroupId(Long.parseLong(group.group(1)))) : null;
+        } else if (route.equals(AdminApi.BACKUP_CANCEL)) {
+            target = backupWriter();
+        }
+        target = ifOther(target);
+        if (target != null) {
+            forward(target, request, response);
+        }
+        return target != null;
+    }
+
+    private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
+        NodeId leader = ifOther(leader(GroupId.METADATA));
+        return leader == null ? null : peers.read(leader, route);
+    }
+
+    /// A node that is writing a backup, preferably this one.
+    private @Nullable NodeId backupWriter() {
+        List<NodeId> writers =
+                peers.read(peers.members(), AdminApi.BACKUPS).entrySet().stream()
+                        .filter(job ->
+                                job.getValue().isRunning()
+                                        && job.getValue().kind().equals("backup"))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return writers.isEmpty() || writers.contains(node.view().self())
+                ? null
+                : writers.getFirst();
+    }
+
+    private @Nullable NodeId leader(GroupId id) {
+        ClusterView.Group group = node.view().group(id);
+        return group == null ? null : group.leader();
+    }
+
+    /// The same node if it is another one that runs; otherwise null.
+    private @Nullable NodeId ifOther(@Nullable NodeId id) {
+        return id == null || id.equals(node.view().self()) || !peers.isRunning(id) ? null : id;
+    }
+
+    private void forward(NodeId target, ServerRequest request, ServerResponse response) {
+        String body = request.content().hasEntity() ? request.content().as(String.class) : "";
+        request.context().register(new AuditLog.Body(body));
+        HttpCall call =
+                new HttpCall(
+                        method(request),
+                        request.path().rawPath() + "?" + request.query().rawValue(),
+                        request.headers().contains(HeaderNames.create(AdminRoutes.ACTION_HEADER)),
+                        body);
+        boolean isRead = call.method().equals("GET");
+        HttpAnswer answer;
+        try {
+            answer = peers.call(target, call, isRead ? READ_DEADLINE : CHANGE_DEADLINE);
+            response.header(ANSWERED_BY, Long.toString(target.value()));
+        } catch (RejectedException e) {
+            answer =
+                    HttpAnswer.problem(
+                            isRead ? Status.SERVICE_UNAVAILABLE_503 : Status.GATEWAY_TIMEOUT_504,
+                            "Node %d has not replied over its link%s: %s"
+                                    .formatted(
+                                            target.value(),
+                                            isRead ? "" : ", so the result is unknown",
+                                            e.getMessage()));
+        }
+        response.status(answer.status())
+                .header(HeaderNames.CONTENT_TYPE, answer.contentType())
+                .header(HeaderNames.CACHE_CONTROL, "no-store")
+                .send(answer.body());
+    }
+
+    private static String method(ServerRequest request) {
+        Method method = request.prologue().method();
+        return method.equals(Method.HEAD) ? "GET" : method.text();
+    }
+
+    private static @Nullable NodeId nodeIn(ServerRequest request, String parameter) {
+        Matcher id = NODE.matcher(request.query().first(parameter).orElse(""));
+        return id.matches() ? new NodeId(Long.parseLong(id.group(1))) : null;
+    }
+
+    /// Sends a document, if there is one.
+    private static boolean sent(ServerResponse response, @Nullable Object document) {
+        if (document != null) {
+            ChangeHandler.send(response, Status.OK_200, document);
+        }
+        return document != null;
+    }
+
+    private static void refuse(ServerResponse response, Status status, String sentence) {
+        ChangeHandler.send(response, status, new SecurityDocument.Problem(sentence));
+    }
+}

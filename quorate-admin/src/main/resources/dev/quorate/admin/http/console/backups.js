@@ -1,0 +1,56 @@
+// The page of backups and the archive.
+import {json} from './api.js';
+import {card, element, facts, halfCard, heading, lacking, nodeLink, table, tinted} from './dom.js';
+import {NONE, age, bytes, duration, interval, number, time} from './format.js';
+import {problemList} from './tables.js';
+
+const VSHARDS = 1024;
+
+const command = text => ['none; see ', element('code', {}, text)];
+
+function archiveFacts(all) {
+  const writer = all.nodes.find(one => one.job.archive.directory);
+  if (!writer) {
+    return all.archive_directory
+      ? [['Directory', all.archive_directory], ['Written by', tinted('bad', 'no node that has replied')]]
+      : [['Directory', command('quorate backup --continuous')]];
+  }
+  const {archive} = writer.job;
+  return [
+    ['Directory', archive.directory],
+    ['Written by', nodeLink(writer.node)],
+    ['Restorable until', archive.until ? time(archive.until) : 'the first backup is not complete'],
+    ['Lag', duration(archive.lag_seconds)],
+    ['Written', bytes(archive.bytes)],
+    ...(archive.problem ? [['Problem', tinted('bad', archive.problem)]] : []),
+  ];
+}
+
+const jobState = job => (job.state === 'running'
+  ? [element('progress', {max: VSHARDS, value: job.vshards}), ' running']
+  : tinted(job.state === 'done' ? 'good' : 'bad', job.state));
+
+export async function backupsPage(cluster) {
+  const all = await json('v1/backups/cluster');
+  const problems = cluster.problems?.filter(one => /backup|archive|restore/.test(one.kind)) ?? [];
+  return [
+    heading('Backups'),
+    problems.length > 0 && problemList({problems}),
+    halfCard('schedule', 'Full backups', facts([
+      ['Last complete', all.last_backup ? `${time(all.last_backup)}, ${age(all.last_backup)} ago` : 'none recorded'],
+      ['Schedule', all.schedule_interval ? `every ${interval(all.schedule_interval)}` : 'none'],
+      ['Directory', all.schedule_directory || NONE],
+    ])),
+    halfCard('archive', 'Archive of changes', facts(archiveFacts(all))),
+    card('jobs', 'Last job of each node',
+      table([
+        ['Node', one => nodeLink(one.node)],
+        ['Job', one => one.job.kind],
+        ['State', one => jobState(one.job)],
+        ['Keys', one => number(one.job.keys), 'time'],
+        ['Size', one => bytes(one.job.bytes), 'time'],
+        ['Result', one => one.job.sentence || one.job.directory, 'long'],
+      ], all.nodes.filter(one => one.job.kind !== 'none'), 'No node has run a backup or restore since its start.'),
+      lacking(all.unanswered, nodeLink)),
+  ];
+}

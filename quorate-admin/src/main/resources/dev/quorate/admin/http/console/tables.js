@@ -1,0 +1,87 @@
+// The lists that several pages show: problems, groups and decisions.
+import {card, element, groupLink, joined, nodeLink, table, tinted} from './dom.js';
+import {NONE, age, bytes, millis, number, ranges, time} from './format.js';
+
+const DECISIONS_SHOWN = 20;
+
+/** Text in which parts between backticks are commands. */
+const withCode = text => text.split('`').map((part, i) => (i % 2 === 1 ? element('code', {}, part) : part));
+
+function subjectLink(subject) {
+  const [, kind, id] = /^([ng])(\d+)$/.exec(subject) ?? [];
+  return kind && (kind === 'n' ? nodeLink(id) : groupLink(id));
+}
+
+/** The problems of the cluster, critical ones first; or only those of a subject such as `n2`. */
+export function problemList({problems}, subject) {
+  const list = items => element('section', {id: 'problems', class: 'full', 'aria-label': 'Problems'}, element('ul', {}, items));
+  if (problems === null) {
+    return list(element('li', {class: 'warn'}, 'The list of problems could not be read.'));
+  }
+  const shown = problems.filter(one => !subject || one.subject === subject);
+  if (shown.length === 0) {
+    return !subject && list(element('li', {class: 'good'}, 'No problems found.'));
+  }
+  const critical = one => one.severity === 'critical';
+  return list(shown.toSorted((a, b) => critical(b) - critical(a)).map(one =>
+    element('li', {class: critical(one) ? 'bad' : 'warn'},
+      element('b', {}, withCode(one.sentence)), ' ',
+      tinted('quiet', joined([one.severity, one.since && `for ${age(one.since)}`, !subject && subjectLink(one.subject)].filter(Boolean))),
+      element('p', {}, withCode(one.remedy)))));
+}
+
+/** A node's state in the failure detector, in an operator's words. */
+export function nodeState(cluster, node) {
+  if (cluster.up.has(node.id)) {
+    return node.reach === 'suspect' ? tinted('warn', 'suspect') : tinted('good', 'up');
+  }
+  return tinted('bad', {left: 'stopped', dead: 'down'}[node.reach] ?? 'no link');
+}
+
+export function groupState(cluster, group) {
+  const up = group.replicas.filter(id => cluster.up.has(id)).length;
+  const count = `${up} of ${group.replicas.length} up`;
+  if (2 * up <= group.replicas.length) {
+    return tinted('bad', count);
+  }
+  if (group.leader === null) {
+    return tinted('bad', 'no leader');
+  }
+  if (up < group.replicas.length) {
+    return tinted('warn', count);
+  }
+  if (cluster.problems?.some(one => one.subject === `g${group.id}`)) {
+    return tinted('warn', 'has problems');
+  }
+  return group.changing ? 'changing' : tinted('good', 'healthy');
+}
+
+export const leaderOf = group => (group.leader === null ? tinted('bad', 'none') : nodeLink(group.leader));
+
+export const groupTable = (cluster, groups) => card('groups', 'Groups', table([
+  ['Group', group => [groupLink(group.id), group.id === 0 && tinted('quiet wide', ' metadata')]],
+  ['State', group => groupState(cluster, group)],
+  ['Leader', leaderOf],
+  ['Replicas', group => joined(group.replicas.map(id => nodeLink(id, !cluster.up.has(id) && 'down')), ' ')],
+  ['vShards', group => number(group.vshards), 'wide'],
+  ['Writes/s', group => number(group.load?.writes)],
+  ['Reads/s', group => number(group.load?.reads), 'wide'],
+  ['p95', group => millis(group.load?.p95_micros || null), 'wide'],
+  ['Size', group => bytes(group.load?.stored_bytes), 'wide'],
+], groups));
+
+/** The latest decisions that `concerns` accepts, with their causes and the progress of moves. */
+export function decisionTable({decisions, moves}, concerns = () => true) {
+  const moving = new Set(moves.map(move => move.vshard));
+  const progress = one => one.vshards.length > 0 && [
+    element('progress', {max: one.vshards.length, value: one.arrived}),
+    ` ${one.arrived} of ${one.vshards.length}`,
+    one.arrived < one.vshards.length && one.vshards.some(vshard => moving.has(vshard)) && ', moving'];
+  return card('decisions', 'Moves and other decisions', table([
+    ['Time', one => time(one.time), 'time'],
+    ['Groups', one => (one.groups.length > 0 ? joined(one.groups.map(groupLink), one.vshards.length > 0 ? ' → ' : ', ') : NONE)],
+    ['vShards', one => ranges(one.vshards) || null],
+    ['Arrived', progress],
+    ['Cause', one => one.cause, 'long'],
+  ], decisions.filter(concerns).slice(-DECISIONS_SHOWN).reverse(), 'None yet.'));
+}

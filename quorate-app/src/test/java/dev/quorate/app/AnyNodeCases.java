@@ -1,0 +1,127 @@
+package dev.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.quorate.admin.http.ActionResult;
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.BackupTarget;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.NodeReport;
+import dev.quorate.app.cluster.ReadyFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Commands and routes that get the address of one node only, which does not lead group 0.
+final class AnyNodeCases {
+    private final AdminClient client;
+    private final ReadyFile.Node asked;
+    private final AdminEndpoint entry;
+    private final long other;
+    private final Function<String[], String> commands;
+
+    /// @param commands runs a command that succeeds, and returns its output
+    AnyNodeCases(ReadyFile ready, AdminClient client, Function<String[], String> commands)
+            throws IOException {
+        this.client = client;
+        this.commands = commands;
+        other = Clusters.report(ready.nodes().getFirst()).groups().getFirst().leader();
+        asked = ready.nodes().stream().filter(node -> node.id() != other).findFirst().orElseThrow();
+        entry = new AdminEndpoint(asked.admin(), AdminToken.read(Path.of(asked.dir())));
+    }
+
+    void verify(Path scratch) throws IOException {
+        verifyNamedNode();
+        verifyCommands(scratch);
+        verifyLoad();
+        verifyTransfer();
+        verifyCancel(scratch);
+    }
+
+    private String run(String... arguments) {
+        return commands.apply(
+                Stream.concat(Stream.of(arguments), Stream.of("--dir=" + asked.dir()))
+                        .toArray(String[]::new));
+    }
+
+    private void verifyNamedNode() throws IOException {
+        assertThat(client.call(entry.to(other), AdminApi.STATUS).nodeId()).isEqualTo(other);
+        assertThat(client.call(entry.to(asked.id()), AdminApi.STATUS).nodeId())
+                .isEqualTo(asked.id());
+        // this route runs a query itself
+        assertThat(client.call(entry.to(other), AdminApi.QUERIES).unanswered()).isEmpty();
+        assertThatThrownBy(() -> client.call(entry.to(9), AdminApi.STATUS))
+                .hasMessageContaining("There is no node 9");
+        assertThatThrownBy(() -> client.call(entry, AdminApi.STATUS.query("node=two")))
+                .hasMessageContaining("must be a node's id");
+        assertThatThrownBy(() ->
+                        client.call(
+                                new AdminEndpoint(asked.admin(), null, other), AdminApi.SLOW_LOG))
+                .hasMessageContaining("role operator");
+    }
+
+    private void verifyCommands(Path scratch) throws IOException {
+        JsonMapper json = new JsonMapper();
+        assertThat(json.readTree(run("slowlog", "-o", "json"))).hasSize(3);
+        assertThat(json.readTree(run("cert", "show", "-o", "json"))).hasSize(3);
+        assertThat(json.readTree(run("upgrade", "status", "-o", "json"))).hasSize(3);
+        assertThat(run("debug", "bundle", "--file=" + scratch.resolve("one.zip")))
+                .contains("n1", "n2", "n3")
+                .doesNotContain("missing");
+
+        String serial = client.call(entry.to(other), AdminApi.SECURITY).certificate().serial();
+        run("cert", "renew", "--node=" + other);
+        assertThat(client.call(entry.to(other), AdminApi.SECURITY).certificate().serial())
+                .isNotEqualTo(serial);
+        Path audit = Path.of(asked.dir(), "audit.log");
+        await().atMost(Clusters.READY)
+                .untilAsserted(() ->
+                        assertThat(audit)
+                                .content()
+                                .contains("POST /v1/security/renew?node=" + other + ": 200"));
+    }
+
+    private void verifyLoad() {
+        await("the load is known")
+                .atMost(Clusters.READY)
+                .until(() ->
+                        client.call(entry, AdminApi.PLAN).known()
+                                && client.call(entry, AdminApi.GROUPS).hasLoad()
+                                && client.call(entry, AdminApi.VSHARDS).loads() != null);
+    }
+
+    private void verifyTransfer() {
+        // the cluster may move the leadership at the same time
+        await("a transfer by another node than the leader")
+                .atMost(Clusters.READY)
+                .until(() -> {
+                    for (NodeReport.Group group : Clusters.report(asked).groups()) {
+                        if (group.id() != 0
+                                && group.leader() != null
+                                && group.leader() != asked.id()) {
+                            return client.transfer(entry, group.id(), asked.id()).outcome()
+                                    == ActionResult.Result.DONE;
+                        }
+                    }
+                    return false;
+                });
+    }
+
+    private void verifyCancel(Path scratch) {
+        BackupTarget target = new BackupTarget(scratch.resolve("backups").toString());
+        // a backup may end before the request arrives
+        await("another node's backup is cancelled")
+                .atMost(Clusters.READY)
+                .ignoreException(AdminClient.Refused.class)
+                .until(() -> {
+                    client.call(entry.to(other), AdminApi.BACKUP_TAKE, target);
+                    return client.call(entry, AdminApi.BACKUP_CANCEL).done().contains("cancelled");
+                });
+    }
+}

@@ -18,6 +18,7 @@ import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,7 @@ class ConsoleIT {
             browser = started;
             ReadyFile ready = dev.ready();
             AdminEndpoint first = endpoint(ready.nodes().getFirst());
-            client.call(first, AdminApi.GROUP_TAKE.at(3), new MoveRange(17, 18));
+            client.call(first, AdminApi.GROUP_TAKE.at(3), new MoveRange(17, 17));
             use(
                     ready,
                     () ->
@@ -99,7 +100,7 @@ class ConsoleIT {
     }
 
     private void verifyOverview() throws IOException {
-        awaitText("#decisions", "g1 → g317-18 2 of 2");
+        awaitText("#decisions", "g2 → g317 1 of 1");
         awaitText("#state", "healthy");
         assertThat(text("#figures")).contains("3 / 3", "5 / 5");
         assertThat(count("#throughput path.first[d*=L]"))
@@ -115,7 +116,7 @@ class ConsoleIT {
     private void verifyNodeAndGroup(ReadyFile ready) throws IOException {
         browser.run("document.querySelectorAll('#map a')[17].click()");
         awaitText("h2.page", "Group 3");
-        assertThat(text("#details")).contains("17-18, 512-767");
+        assertThat(text("#details")).contains("257: 2, 6, 10, 14, 17-18, 22");
         assertThat(text("#replicas")).contains("leader", "follower");
         assertThat(count("#replicas .good")).isEqualTo(3);
         browser.run(
@@ -238,8 +239,11 @@ class ConsoleIT {
     }
 
     private void awaitText(String selector, String expected) {
-        await().atMost(Clusters.READY)
-                .untilAsserted(() -> assertThat(text(selector)).as(selector).contains(expected));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() ->
+                        assertThat(text(selector))
+                                .as("%s; %s", selector, text("#failure"))
+                                .contains(expected));
     }
 
     private String text(String selector) throws IOException {

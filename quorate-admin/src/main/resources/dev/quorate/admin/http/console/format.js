@@ -1,6 +1,7 @@
 // Numbers, sizes and times as text.
 
 export const NONE = '–';
+const RANGES_SHOWN = 12;
 
 export const number = value =>
   (Number.isFinite(value) ? value.toLocaleString('en', {maximumFractionDigits: value < 10 ? 1 : 0}) : NONE);
@@ -29,7 +30,7 @@ export const age = iso => duration((Date.now() - Date.parse(iso)) / 1000);
 /** An ISO duration such as `PT1H30M` as `1h30m`. */
 export const interval = iso => iso.replace(/[PT]/g, '').toLowerCase();
 
-/** Numbers as `1-4, 9`. */
+/** Numbers as `1-4, 9`; of many, only the first. */
 export function ranges(numbers) {
   const runs = [];
   for (const one of numbers.toSorted((a, b) => a - b)) {
@@ -39,5 +40,6 @@ export function ranges(numbers) {
       runs.push([one, one]);
     }
   }
-  return runs.map(([first, last]) => (first === last ? `${first}` : `${first}-${last}`)).join(', ');
+  const texts = runs.map(([first, last]) => (first === last ? `${first}` : `${first}-${last}`));
+  return texts.slice(0, RANGES_SHOWN).join(', ') + (texts.length > RANGES_SHOWN ? `, … ${texts.at(-1)}` : '');
 }

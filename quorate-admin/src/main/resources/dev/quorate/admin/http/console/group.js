@@ -37,12 +37,12 @@ function dataCards(group, placement) {
     .sort((a, b) => b.weight - a.weight).slice(0, BUSIEST_SHOWN);
   return [
     halfCard('details', 'Details', facts([
-      ['vShards', ranges(owned) || NONE],
+      ['vShards', owned.length > 0 ? `${owned.length}: ${ranges(owned)}` : NONE],
       ['Arriving', moving('to')],
       ['Leaving', moving('from')],
       ['Merging into', group.merging_into ? groupLink(group.merging_into) : NONE],
       ['Constraints', group.constraints ?? NONE],
-      ['Requests, per second', bytes(group.load?.bytes)],
+      ['Bytes per second', bytes(group.load?.bytes)],
     ])),
     halfCard('busiest', 'Busiest vShards', table([
       ['vShard', one => one.vshard],

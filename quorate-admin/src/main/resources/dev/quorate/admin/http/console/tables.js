@@ -7,10 +7,11 @@ const DECISIONS_SHOWN = 20;
 /** Text in which parts between backticks are commands. */
 const withCode = text => text.split('`').map((part, i) => (i % 2 === 1 ? element('code', {}, part) : part));
 
-function subjectLink(subject) {
-  const [, kind, id] = /^([ng])(\d+)$/.exec(subject) ?? [];
-  return kind && (kind === 'n' ? nodeLink(id) : groupLink(id));
-}
+const concerns = (problem, name) => problem.subject.split(' ').includes(name);
+
+/** Links to the nodes and groups in a subject such as `g1 g3`. */
+const subjectLinks = subject => [...subject.matchAll(/\b([ng])(\d+)\b/g)]
+  .map(([, kind, id]) => (kind === 'n' ? nodeLink(id) : groupLink(id)));
 
 /** The problems of the cluster, critical ones first; or only those of a subject such as `n2`. */
 export function problemList({problems}, subject) {
@@ -18,7 +19,7 @@ export function problemList({problems}, subject) {
   if (problems === null) {
     return list(element('li', {class: 'warn'}, 'The list of problems could not be read.'));
   }
-  const shown = problems.filter(one => !subject || one.subject === subject);
+  const shown = problems.filter(one => !subject || concerns(one, subject));
   if (shown.length === 0) {
     return !subject && list(element('li', {class: 'good'}, 'No problems found.'));
   }
@@ -26,7 +27,7 @@ export function problemList({problems}, subject) {
   return list(shown.toSorted((a, b) => critical(b) - critical(a)).map(one =>
     element('li', {class: critical(one) ? 'bad' : 'warn'},
       element('b', {}, withCode(one.sentence)), ' ',
-      tinted('quiet', joined([one.severity, one.since && `for ${age(one.since)}`, !subject && subjectLink(one.subject)].filter(Boolean))),
+      tinted('quiet', joined([one.severity, one.since && `for ${age(one.since)}`, ...(subject ? [] : subjectLinks(one.subject))].filter(Boolean))),
       element('p', {}, withCode(one.remedy)))));
 }
 
@@ -50,7 +51,7 @@ export function groupState(cluster, group) {
   if (up < group.replicas.length) {
     return tinted('warn', count);
   }
-  if (cluster.problems?.some(one => one.subject === `g${group.id}`)) {
+  if (cluster.problems?.some(one => concerns(one, `g${group.id}`))) {
     return tinted('warn', 'has problems');
   }
   return group.changing ? 'changing' : tinted('good', 'healthy');
@@ -70,8 +71,8 @@ export const groupTable = (cluster, groups) => card('groups', 'Groups', table([
   ['Size', group => bytes(group.load?.stored_bytes), 'wide'],
 ], groups));
 
-/** The latest decisions that `concerns` accepts, with their causes and the progress of moves. */
-export function decisionTable({decisions, moves}, concerns = () => true) {
+/** The latest decisions that `accepts` selects, with their causes and the progress of moves. */
+export function decisionTable({decisions, moves}, accepts = () => true) {
   const moving = new Set(moves.map(move => move.vshard));
   const progress = one => one.vshards.length > 0 && [
     element('progress', {max: one.vshards.length, value: one.arrived}),
@@ -83,5 +84,5 @@ export function decisionTable({decisions, moves}, concerns = () => true) {
     ['vShards', one => ranges(one.vshards) || null],
     ['Arrived', progress],
     ['Cause', one => one.cause, 'long'],
-  ], decisions.filter(concerns).slice(-DECISIONS_SHOWN).reverse(), 'None yet.'));
+  ], decisions.filter(accepts).slice(-DECISIONS_SHOWN).reverse(), 'None yet.'));
 }

@@ -11,12 +11,17 @@ import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
 
 /// Commands and routes that get the address of one node only, which does not lead group 0.
 final class AnyNodeCases {
@@ -39,6 +44,7 @@ final class AnyNodeCases {
     void verify(Path scratch) throws IOException {
         verifyNamedNode();
         verifyCommands(scratch);
+        verifyPlainPipeline();
         verifyLoad();
         verifyTransfer();
         verifyCancel(scratch);
@@ -94,6 +100,34 @@ final class AnyNodeCases {
                         client.call(entry, AdminApi.PLAN).known()
                                 && client.call(entry, AdminApi.GROUPS).hasLoad()
                                 && client.call(entry, AdminApi.VSHARDS).loads() != null);
+    }
+
+    /// Such a pipeline runs as one transaction.
+    private void verifyPlainPipeline() {
+        try (Jedis jedis =
+                new Jedis(
+                        HostAndPort.from(asked.plain()),
+                        DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())) {
+            await("each group has the writes, reads and bytes of a pipeline")
+                    .atMost(Clusters.READY)
+                    .until(() -> {
+                        try (Pipeline requests = jedis.pipelined()) {
+                            for (int i = 0; i < 50; i++) {
+                                requests.set("plain-" + i, "v");
+                                requests.get("plain-" + i);
+                            }
+                        }
+                        return client.call(entry, AdminApi.GROUPS).groups().stream()
+                                        .map(GroupsDocument.Group::load)
+                                        .allMatch(load ->
+                                                load != null
+                                                        && load.writes() > 0
+                                                        && load.reads() > 0
+                                                        && load.bytes() > 0)
+                                && client.call(entry, AdminApi.HISTORY).cluster().stream()
+                                        .anyMatch(step -> step.writes() * 5 >= 50);
+                    });
+        }
     }
 
     private void verifyTransfer() {

@@ -18,7 +18,6 @@ import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,7 @@ class ConsoleIT {
     private static final Path IMAGES = Path.of("target", "screenshots");
     private static final int WIDE = 1280;
     private static final int NARROW = 390;
-    private static final int STEPS = Integer.getInteger("console.steps", 2);
+    private static final int STEPS = 2;
     private static final String MARKUP = "<img src=x onerror=document.title=1>";
 
     @TempDir private Path directory;
@@ -86,7 +85,7 @@ class ConsoleIT {
     private static void use(ReadyFile ready, Callable<Boolean> isEnough) {
         try (JedisCluster jedis = Clusters.jedis(ready)) {
             await("the history has the load")
-                    .atMost(Clusters.READY.plusSeconds(5L * STEPS))
+                    .atMost(Clusters.READY)
                     .until(() -> {
                         try (ClusterPipeline requests = jedis.pipelined()) {
                             for (int i = 0; i < 500; i++) {
@@ -239,7 +238,7 @@ class ConsoleIT {
     }
 
     private void awaitText(String selector, String expected) {
-        await().atMost(Duration.ofSeconds(25))
+        await().atMost(Clusters.READY)
                 .untilAsserted(() ->
                         assertThat(text(selector))
                                 .as("%s; %s", selector, text("#failure"))

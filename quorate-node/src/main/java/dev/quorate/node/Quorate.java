@@ -388,6 +388,15 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.load();
     }
 
+    /// Like [#durations], but of the successful requests of clients to vShards: with transactions,
+    /// and without the node's own requests.
+    public NodeDurations clientDurations() {
+        return new NodeDurations(
+                parts.loadMeter().total(/* isWrite= */ true),
+                parts.loadMeter().total(/* isWrite= */ false),
+                durations().forces());
+    }
+
     /// How long requests and forced writes took since the start.
     public NodeDurations durations() {
         return new NodeDurations(

@@ -181,9 +181,12 @@ public final class AdminAccess implements Filter {
         }
         // the console asks for a token itself; Basic would open the browser's dialog
         boolean isScript = request.headers().contains(HeaderNames.create("X-Requested-With"));
+        // one header for each scheme, because Chromium ignores a header with two
         response.header(
                 HeaderNames.WWW_AUTHENTICATE,
-                isScript ? "Bearer" : "Basic realm=\"Quorate\", Bearer");
+                isScript
+                        ? new String[] {"Bearer"}
+                        : new String[] {"Basic realm=\"Quorate\"", "Bearer"});
         send(
                 response,
                 Status.UNAUTHORIZED_401,

@@ -76,7 +76,10 @@ public final class AdminPeers implements AutoCloseable {
 
     /// The ids of all nodes, this one included.
     List<NodeId> members() {
-        return node.view().nodes().stream().map(ClusterView.Node::id).toList();
+        return node.view().nodes().stream()
+                .filter(one -> !one.state().equals("decommissioned"))
+                .map(ClusterView.Node::id)
+                .toList();
     }
 
     /// Executes a request on a node.

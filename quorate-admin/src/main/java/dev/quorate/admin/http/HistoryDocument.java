@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unanswered nodes whose requests are missing
 public record HistoryDocument(
         int stepSeconds, List<RatePoint> cluster, List<NodeRates> nodes, List<Long> unanswered) {
-    /// The requests that one node has received from clients.
+    /// The requests that one node has answered for its clients.
     public record NodeRates(long node, List<RatePoint> points) {}
 
     /// One step. Latencies are estimated from buckets, and null without requests.

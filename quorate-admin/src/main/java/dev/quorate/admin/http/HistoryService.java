@@ -37,7 +37,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
 
     /// Begins to record.
     public void start() {
-        Fetch own = new Fetch(new RequestHistory(nowSeconds(), node.durations()));
+        Fetch own = new Fetch(new RequestHistory(nowSeconds(), node.clientDurations()));
         fetch = own;
         node.queries().replace(own);
         sampler.start();
@@ -48,7 +48,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(STEP_MILLIS - System.currentTimeMillis() % STEP_MILLIS);
-                history.record(nowSeconds(), node.durations());
+                history.record(nowSeconds(), node.clientDurations());
             }
         } catch (InterruptedException _) {
             // closed

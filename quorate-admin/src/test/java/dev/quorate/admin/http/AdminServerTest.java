@@ -67,6 +67,8 @@ class AdminServerTest {
                 HttpResponse<String> refused = get(server, guarded, "Bearer wrong");
                 assertThat(refused.statusCode()).as(guarded).isEqualTo(401);
                 assertThat(refused.body()).contains("QUORATE_ADMIN_TOKEN");
+                assertThat(refused.headers().allValues("WWW-Authenticate"))
+                        .containsExactly("Basic realm=\"Quorate\"", "Bearer");
                 assertThat(get(server, guarded, token.header()).statusCode()).isEqualTo(200);
             }
             try (AdminClient client = new AdminClient(Duration.ofSeconds(30))) {

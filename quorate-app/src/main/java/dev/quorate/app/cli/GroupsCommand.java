@@ -128,7 +128,7 @@ public final class GroupsCommand implements Callable<Integer> {
         return List.of(
                 Long.toString(load.writes()),
                 Long.toString(load.reads()),
-                Long.toString(load.bytes() >> 10),
+                Long.toString(Math.ceilDiv(load.bytes(), 1 << 10)),
                 "%.1f%%".formatted(load.processorMicros() / 10_000.0),
                 load.p95Micros() == 0 ? "-" : "%.1f ms".formatted(load.p95Micros() / 1_000.0),
                 stored == null ? "-" : "%d MiB".formatted(Math.ceilDiv(stored, 1L << 20)));

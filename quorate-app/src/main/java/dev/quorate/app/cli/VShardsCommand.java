@@ -139,7 +139,7 @@ public final class VShardsCommand implements Callable<Integer> {
                             row.leader() == null ? "-" : row.leader().toString(),
                             load == null ? "-" : Long.toString(load.writes()),
                             load == null ? "-" : Long.toString(load.reads()),
-                            load == null ? "-" : Long.toString(load.bytes() >> 10),
+                            load == null ? "-" : Long.toString(Math.ceilDiv(load.bytes(), 1 << 10)),
                             row.movingTo() == null ? "-" : row.movingTo().toString()));
         }
         return SecurityTables.table(rows);

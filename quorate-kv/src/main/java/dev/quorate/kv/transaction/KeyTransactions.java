@@ -1,7 +1,10 @@
 package dev.quorate.kv.transaction;
 
 import dev.quorate.api.Outcome.Code;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.node.GivingUp;
@@ -12,6 +15,7 @@ import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.node.transaction.TransactionJob.Mode;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,7 +194,25 @@ public final class KeyTransactions {
                         firstReads,
                         WORKSPACE,
                         body,
-                        mode == Mode.ALONE || isLarge ? STAGED : deadline));
+                        mode == Mode.ALONE || isLarge ? STAGED : deadline,
+                        results ->
+                                requests.stream()
+                                        .limit(results.size())
+                                        .map(one -> served(one, isLarge))
+                                        .toList()));
+    }
+
+    /// A large request counts without its size, for which it would have to be copied.
+    private static TransactionJob.ServedRequest served(SlotRequest request, boolean isLarge) {
+        Bytes encoded =
+                isLarge
+                        ? Bytes.EMPTY
+                        : switch (request.step()) {
+                            case KvWrite.Step.Change change -> WriteCodec.encode(change.write());
+                            case KvWrite.Step.Ask ask -> QueryCodec.encode(ask.query());
+                        };
+        return new TransactionJob.ServedRequest(
+                request.slot(), !StepKeys.isReadOnly(request.step()), encoded.length());
     }
 
     private List<StoreWorkspace.Result> execute(

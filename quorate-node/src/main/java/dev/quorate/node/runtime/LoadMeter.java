@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the requests of this node's clients by vShard. Any thread counts; one reports.
@@ -34,10 +36,24 @@ public final class LoadMeter {
     private final AtomicIntegerArray counts = new AtomicIntegerArray(VShardId.COUNT * WIDTH);
     private final RefusedShards refused = new RefusedShards();
     private final AtomicLongArray sizes = new AtomicLongArray(VShardId.COUNT);
+    private final Totals writes = new Totals();
+    private final Totals reads = new Totals();
     private long sinceNanos;
     private long reports;
     private Map<GroupId, Long> workedBefore = Map.of();
     private NodeDurations.Histogram forcesBefore = new NodeDurations.Histogram(List.of(), 0);
+
+    /// Durations since the start.
+    private static final class Totals {
+        private final List<LongAdder> buckets =
+                Stream.generate(LongAdder::new).limit(DURATIONS).toList();
+        private final LongAdder sumNanos = new LongAdder();
+
+        void add(int bucket, long nanos) {
+            buckets.get(bucket).increment();
+            sumNanos.add(nanos);
+        }
+    }
 
     public LoadMeter(long nowNanos) {
         sinceNanos = nowNanos;
@@ -54,10 +70,19 @@ public final class LoadMeter {
     public void answered(VShardId vshard, boolean isWrite, int bytes, long nanos) {
         refused.served(vshard, isWrite);
         int at = vshard.value() * WIDTH;
-        int bucket = Arrays.binarySearch(DurationRecorder.BOUNDS_NANOS, nanos);
+        int found = Arrays.binarySearch(DurationRecorder.BOUNDS_NANOS, nanos);
+        int bucket = found < 0 ? -found - 1 : found;
         counts.getAndIncrement(at + (isWrite ? WRITES : READS));
-        counts.getAndIncrement(at + BUCKETS + (bucket < 0 ? -bucket - 1 : bucket));
+        counts.getAndIncrement(at + BUCKETS + bucket);
+        (isWrite ? writes : reads).add(bucket, nanos);
         sizes.getAndAdd(vshard.value(), bytes);
+    }
+
+    /// The durations of all answered writes, or reads, since the start.
+    public NodeDurations.Histogram total(boolean isWrite) {
+        Totals totals = isWrite ? writes : reads;
+        return new NodeDurations.Histogram(
+                totals.buckets.stream().map(LongAdder::sum).toList(), totals.sumNanos.sum());
     }
 
     /// Posts the load since the last report, every few seconds. One thread calls this.

@@ -49,7 +49,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
 
     /// Creates the runner of a node.
     ///
-    /// @param load counts each job for the vShard of its first slot
+    /// @param load counts the requests that jobs have served
     /// @param core queues an input for the core
     public JobRunner(
             RequestGateway gateway, ViewTracker view, LoadMeter load, Consumer<NodeInput> core) {
@@ -67,6 +67,9 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                 new SubmittedJob<>(
                         lastJob.incrementAndGet(), request, gateway.scheduler().nanos(), deadline);
         jobs.put(job.id, job);
+        var _ =
+                job.result.thenAccept(
+                        value -> count(request.served().apply(value), job.sinceNanos));
         List<GroupId> owners = view.view().groupOfVShard();
         if (isAbandoned || !gateway.isOpen()) {
             end(
@@ -105,6 +108,12 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
         return job.result;
     }
 
+    private void count(List<TransactionJob.ServedRequest> served, long sinceNanos) {
+        long nanos = gateway.scheduler().nanos() - sinceNanos;
+        served.forEach(one ->
+                load.answered(KeySlot.vshardOfSlot(one.slot()), one.isWrite(), one.bytes(), nanos));
+    }
+
     private void begin(SubmittedJob<?, ?> job) {
         TransactionJob<?, ?> request = job.request;
         int family =
@@ -140,14 +149,6 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
     private void end(long id, @Nullable Outcome failure) {
         SubmittedJob<?, ?> job = jobs.remove(id);
         if (job != null) {
-            TransactionJob<?, ?> request = job.request;
-            if (failure == null) {
-                load.answered(
-                        KeySlot.vshardOfSlot(request.firstSlot()),
-                        request.mode() != TransactionJob.Mode.READ,
-                        /* bytes= */ 0,
-                        gateway.scheduler().nanos() - job.sinceNanos);
-            }
             job.end(failure);
         }
     }

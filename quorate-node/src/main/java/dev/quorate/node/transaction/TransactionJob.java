@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///   instance of this function, which must last as long as the node
 /// @param body may run several times, on a thread that may block
 /// @param deadline for all runs together; one attempt has a minute at most
+/// @param served the requests that a result answers, for the load figures
 public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Mode mode,
         int firstSlot,
@@ -25,7 +26,13 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         List<SlotBytes> firstReads,
         Function<SlotAccess, W> workspace,
         Function<W, R> body,
-        Duration deadline) {
+        Duration deadline,
+        Function<R, List<ServedRequest>> served) {
+
+    /// A client's request that a job has executed.
+    ///
+    /// @param bytes its size; 0 if that is not known
+    public record ServedRequest(int slot, boolean isWrite, int bytes) {}
 
     /// How a job gets its slots.
     public enum Mode {
@@ -46,6 +53,26 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         if (!slots.contains(firstSlot)) {
             throw new IllegalArgumentException("slot " + firstSlot + " is not among " + slots);
         }
+    }
+
+    /// A job that counts as one request to its first slot.
+    public TransactionJob(
+            Mode mode,
+            int firstSlot,
+            SlotSet slots,
+            List<SlotBytes> firstReads,
+            Function<SlotAccess, W> workspace,
+            Function<W, R> body,
+            Duration deadline) {
+        this(
+                mode,
+                firstSlot,
+                slots,
+                firstReads,
+                workspace,
+                body,
+                deadline,
+                _ -> List.of(new ServedRequest(firstSlot, mode != Mode.READ, 0)));
     }
 
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the

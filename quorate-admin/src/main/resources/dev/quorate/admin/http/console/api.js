@@ -39,15 +39,17 @@ export async function readHistory() {
   }
   const extend = (old, points) => (points.length === 0 ? old : [
     ...old.filter(one => one.time < points[0].time && one.time > points.at(-1).time - HOUR_SECONDS), ...points]);
-  history.cluster = extend(history.cluster, news.cluster);
+  // earlier sums stay: they have the share of a node that is missing now
+  history.cluster = extend(history.cluster, news.cluster.filter(one => news.unanswered.length === 0 || one.time > known));
   news.nodes.forEach(one => history.nodes.set(one.node, extend(history.nodes.get(one.node) ?? [], one.points)));
   return Object.assign(history, {unanswered: news.unanswered, stepSeconds: news.step_seconds});
 }
 
 /** What every page needs. Without the list of problems, `problems` is null. */
 export async function readCluster() {
-  const [status, {nodes}, found] = await Promise.all([
+  const [status, members, found] = await Promise.all([
     json('v1/status'), json('v1/nodes'), json('v1/problems').catch(() => null)]);
+  const nodes = members.nodes.filter(one => one.state !== 'decommissioned');
   const up = new Set(nodes.filter(one => one.link_up && !['dead', 'left'].includes(one.reach)).map(one => one.id));
   return {status, nodes, up, problems: found?.problems ?? null};
 }

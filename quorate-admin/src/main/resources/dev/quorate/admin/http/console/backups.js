@@ -6,14 +6,14 @@ import {problemList} from './tables.js';
 
 const VSHARDS = 1024;
 
-const command = text => ['none; see ', element('code', {}, text)];
+const command = text => ['none; start it with', element('p', {}, element('code', {}, text))];
 
 function archiveFacts(all) {
   const writer = all.nodes.find(one => one.job.archive.directory);
   if (!writer) {
     return all.archive_directory
       ? [['Directory', all.archive_directory], ['Written by', tinted('bad', 'no node that has replied')]]
-      : [['Directory', command('quorate backup --continuous')]];
+      : [['Directory', command('quorate backup DIR --continuous')]];
   }
   const {archive} = writer.job;
   return [

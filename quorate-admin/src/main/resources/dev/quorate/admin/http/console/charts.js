@@ -4,7 +4,7 @@ import {number} from './format.js';
 
 const WIDTH = 600;
 const HEIGHT = 130;
-const SPANS = [['auto', 'all there is'], ['300', '5 minutes'], ['900', '15 minutes'], ['3600', '1 hour']];
+const SPANS = [['auto', 'automatic'], ['300', '5 minutes'], ['900', '15 minutes'], ['3600', '1 hour']];
 const AUTOMATIC_SECONDS = [60, 300, 900, 1800, 3600];
 
 /** Rounds up to 1, 2 or 5 times a power of ten. */
@@ -47,7 +47,7 @@ export function charts(history, node) {
   const span = Number(chosen('span', SPANS))
     || (AUTOMATIC_SECONDS.find(seconds => seconds >= end - (all[0]?.time ?? end)) ?? AUTOMATIC_SECONDS.at(-1));
   const shown = {points: all.filter(one => one.time >= end - span && one.time <= end), end, span, step: history.stepSeconds};
-  const whose = node ? `clients of n${node}` : 'all nodes';
+  const whose = node ? `n${node}` : 'all nodes';
   const inMillis = micros => (micros === null ? null : micros / 1000);
   const title = (text, ...more) => element('div', {class: 'title'}, element('h2', {}, text), more);
   return [

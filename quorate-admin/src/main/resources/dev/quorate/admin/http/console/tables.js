@@ -1,5 +1,5 @@
 // The lists that several pages show: problems, groups and decisions.
-import {card, element, groupLink, joined, nodeLink, table, tinted} from './dom.js';
+import {card, element, groupLink, joined, nodeLink, note, table, tinted} from './dom.js';
 import {NONE, age, bytes, millis, number, ranges, time} from './format.js';
 
 const DECISIONS_SHOWN = 20;
@@ -69,7 +69,7 @@ export const groupTable = (cluster, groups) => card('groups', 'Groups', table([
   ['Reads/s', group => number(group.load?.reads), 'wide'],
   ['p95', group => millis(group.load?.p95_micros || null), 'wide'],
   ['Size', group => bytes(group.load?.stored_bytes), 'wide'],
-], groups));
+], groups), note('Rates of groups are rounded up for each vShard, so they are too high at low load.'));
 
 /** The latest decisions that `accepts` selects, with their causes and the progress of moves. */
 export function decisionTable({decisions, moves}, accepts = () => true) {

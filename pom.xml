@@ -125,6 +125,7 @@
           <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-logs</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-common</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

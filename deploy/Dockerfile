@@ -2,12 +2,13 @@
 #   docker build -t quorate -f deploy/Dockerfile quorate-app/target
 # A node's directory, as `quorate init` or `quorate join` makes it, belongs in /var/lib/quorate.
 FROM eclipse-temurin:25-jre
-ADD quorate-*.tar.gz /opt/
-RUN ln -s /opt/quorate-*/bin/quorate /usr/local/bin/quorate \
+ARG VERSION=0.1.0-SNAPSHOT
+ADD quorate-${VERSION}.tar.gz /opt/
+RUN ln -s /opt/quorate-${VERSION}/bin/quorate /usr/local/bin/quorate \
     && useradd --uid 10001 --create-home --home-dir /var/lib/quorate quorate
 USER 10001
 VOLUME /var/lib/quorate
-# links and enrolment, Redis, admin
-EXPOSE 7400/udp 7400/tcp 6379/tcp 8081/tcp
+# links and enrolment, snapshots, Redis, admin
+EXPOSE 7400/udp 7400/tcp 17400/udp 6379/tcp 8081/tcp
 ENTRYPOINT ["quorate"]
 CMD ["start", "--dir", "/var/lib/quorate"]

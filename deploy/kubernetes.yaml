@@ -41,7 +41,12 @@ spec:
       terminationGracePeriodSeconds: 60
       # Kubernetes would set variables such as QUORATE_REDIS_PORT, which Quorate refuses as settings
       enableServiceLinks: false
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        # otherwise each mount lets the group read all files, and the node refuses such keys
+        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -57,9 +62,17 @@ spec:
           command: [bash, -ceu]
           args:
             - |
-              [ -e /var/lib/quorate/node/quorate.toml ] && exit 0
-              mkdir -p /var/lib/quorate/node
-              tar -xzf "/founders/$HOSTNAME.tar.gz" -C /var/lib/quorate/node
+              cd /var/lib/quorate
+              if [ ! -e node ]; then
+                  # under another name, so that an interrupted start leaves no half of a node
+                  rm -rf node.new
+                  mkdir node.new
+                  tar -xzf "/founders/$HOSTNAME.tar.gz" -C node.new
+                  sync -f node.new
+                  mv node.new node
+              fi
+              # some storage drivers apply fsGroup at each mount, whatever the policy
+              chmod -R go-rwx node
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: founders, mountPath: /founders}
@@ -70,27 +83,35 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: QUORATE_LINKS_LISTEN, value: "0.0.0.0:7400"}
             - {name: QUORATE_LINKS_ANNOUNCE, value: "$(POD).quorate:7400"}
             - {name: QUORATE_REDIS_LISTEN, value: "0.0.0.0:6379"}
-            - {name: QUORATE_REDIS_ANNOUNCE, value: "$(POD).quorate:6379"}
+            # clients in other namespaces follow redirections to this name
+            - {name: QUORATE_REDIS_ANNOUNCE, value: "$(POD).quorate.$(NAMESPACE).svc:6379"}
             - {name: QUORATE_ADMIN_LISTEN, value: "0.0.0.0:8081"}
           ports:
             - {name: links, containerPort: 7400, protocol: UDP}
+            - {name: enrolment, containerPort: 7400}
+            - {name: snapshots, containerPort: 17400, protocol: UDP}
             - {name: redis, containerPort: 6379}
             - {name: admin, containerPort: 8081}
           # a node with a large journal may take minutes until it responds
           startupProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2
+            timeoutSeconds: 5
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}

@@ -50,6 +50,10 @@
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -230,7 +234,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- target/quorate-VERSION.tar.gz and the Debian package for Linux, and quorate-VERSION.zip for
+      <!-- target/quorate-VERSION.tar.gz and the Debian packages for Linux, and quorate-VERSION.zip for
            all systems; equal sources give equal bytes -->
       <id>archives</id>
       <activation><property><name>!fast</name></property></activation>
@@ -255,6 +259,35 @@
                   <markersDirectory>${project.build.directory}/rocksdbjni-markers</markersDirectory>
                 </configuration>
               </execution>
+              <execution>
+                <!-- for the zip: target/lib has only those of the machine that builds -->
+                <id>platforms</id>
+                <phase>package</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-x86_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-aarch_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>osx-x86_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>osx-aarch_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>windows-x86_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/platforms</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>third-parties</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <excludeGroupIds>dev.quorate</excludeGroupIds>
+                  <excludeArtifactIds>netty-codec-native-quic,netty-transport-native-epoll</excludeArtifactIds>
+                  <outputFile>${project.build.directory}/third-parties.txt</outputFile>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
@@ -270,6 +303,23 @@
                   <arguments><argument>completion</argument></arguments>
                   <environmentVariables><QUORATE_BUILD>never</QUORATE_BUILD></environmentVariables>
                   <outputFile>${project.build.directory}/completion/quorate</outputFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>documents</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>bash</executable>
+                  <arguments>
+                    <argument>-ec</argument>
+                    <argument>. ../tools/jdk.sh; exec "$(find_jdk)/bin/java" -XX:TieredStopAtLevel=1 "$@"</argument>
+                    <argument>java</argument>
+                    <argument>src/packaging/PackageDocuments.java</argument>
+                    <argument>${settings.localRepository}</argument>
+                    <argument>${project.version}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>
@@ -309,46 +359,79 @@
           <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
+            <configuration>
+              <attach>false</attach>
+              <verbose>false</verbose>
+              <dataSet>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/quorate</linkName>
+                  <linkTarget>/opt/quorate/bin/quorate</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/bash-completion/completions/quorate</linkName>
+                  <linkTarget>/opt/quorate/share/bash-completion/completions/quorate</linkTarget>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/../deploy/quorate.service</src>
+                  <dst>/usr/lib/systemd/system/quorate.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/documents/copyright</src>
+                  <dst>/usr/share/doc/quorate/copyright</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/documents/changelog.gz</src>
+                  <dst>/usr/share/doc/quorate/changelog.gz</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/documents/NEWS.gz</src>
+                  <dst>/usr/share/doc/quorate/NEWS.gz</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/deb/default</src>
+                  <dst>/etc/default/quorate</dst>
+                  <conffile>true</conffile>
+                </data>
+              </dataSet>
+            </configuration>
             <executions>
               <execution>
-                <id>debian</id>
+                <id>debian-amd64</id>
                 <phase>package</phase>
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
-                  <deb>${project.build.directory}/quorate_[[version]]_all.deb</deb>
-                  <attach>false</attach>
-                  <verbose>false</verbose>
-                  <dataSet>
+                  <deb>${project.build.directory}/quorate_[[version]]_amd64.deb</deb>
+                  <controlDir>${project.build.directory}/control-amd64</controlDir>
+                  <dataSet combine.children="append">
                     <data>
                       <type>archive</type>
                       <src>${project.build.directory}/quorate-${project.version}.tar.gz</src>
+                      <excludes>**/*aarch64.so,**/*aarch_64.so</excludes>
                       <mapper><type>perm</type><strip>1</strip><prefix>/opt/quorate</prefix></mapper>
                     </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+              <execution>
+                <id>debian-arm64</id>
+                <phase>package</phase>
+                <goals><goal>jdeb</goal></goals>
+                <configuration>
+                  <deb>${project.build.directory}/quorate_[[version]]_arm64.deb</deb>
+                  <controlDir>${project.build.directory}/control-arm64</controlDir>
+                  <dataSet combine.children="append">
                     <data>
-                      <type>link</type>
-                      <linkName>/usr/bin/quorate</linkName>
-                      <linkTarget>/opt/quorate/bin/quorate</linkTarget>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/share/bash-completion/completions/quorate</linkName>
-                      <linkTarget>/opt/quorate/share/bash-completion/completions/quorate</linkTarget>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/../deploy/quorate.service</src>
-                      <dst>/usr/lib/systemd/system/quorate.service</dst>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/../LICENSE</src>
-                      <dst>/usr/share/doc/quorate/copyright</dst>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/src/deb/default</src>
-                      <dst>/etc/default/quorate</dst>
-                      <conffile>true</conffile>
+                      <type>archive</type>
+                      <src>${project.build.directory}/quorate-${project.version}.tar.gz</src>
+                      <excludes>**/*linux64.so,**/*x86_64.so</excludes>
+                      <mapper><type>perm</type><strip>1</strip><prefix>/opt/quorate</prefix></mapper>
                     </data>
                   </dataSet>
                 </configuration>

@@ -85,12 +85,13 @@ public final class NodeAdmin implements AutoCloseable {
 
     /// Starts to listen, for a program with further listeners.
     ///
+    /// @param address null for TLS alone
     /// @param secure the listener with TLS for other hosts; null for none
     /// @hidden
     public static NodeAdmin start(
             Quorate node,
             Path directory,
-            InetSocketAddress address,
+            @Nullable InetSocketAddress address,
             AdminServer.@Nullable TlsListener secure,
             ClientListener clients)
             throws IOException {

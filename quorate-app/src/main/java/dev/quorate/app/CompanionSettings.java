@@ -65,12 +65,12 @@ public final class CompanionSettings {
     }
 
     private static List<SettingKey> needsOneOf(SettingKey setting) {
-        if (setting == SettingKey.TRACING_RATIO) {
+        if (setting == SettingKey.TRACING_RATIO || setting == SettingKey.TRACING_HEADERS_FILE) {
             return List.of(SettingKey.TRACING_ENDPOINT);
         }
         return switch (setting.key().substring(0, setting.key().indexOf('.'))) {
             case "redis", "tracing" -> REDIS;
-            case "admin" -> List.of(SettingKey.ADMIN_LISTEN);
+            case "admin" -> List.of(SettingKey.ADMIN_LISTEN, SettingKey.ADMIN_TLS);
             case "links", "enrol", "certificates" -> List.of(SettingKey.LINKS_LISTEN);
             default -> List.of();
         };

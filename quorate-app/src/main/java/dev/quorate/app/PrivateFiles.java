@@ -2,6 +2,7 @@ package dev.quorate.app;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ final class PrivateFiles {
         for (String name :
                 List.of(
                         "admin.token",
+                        config.text(SettingKey.TRACING_HEADERS_FILE),
                         config.doors().redisTls().key(),
                         config.doors().adminTls().key())) {
             if (Files.isRegularFile(home.resolve(name))) {

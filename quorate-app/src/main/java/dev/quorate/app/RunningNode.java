@@ -99,6 +99,7 @@ public final class RunningNode implements AutoCloseable {
             address(config.doors().admin());
         }
         var _ = secure(config);
+        var _ = TracingHeaders.read(config);
     }
 
     /// Opens the state machines of the node in a directory.
@@ -140,6 +141,7 @@ public final class RunningNode implements AutoCloseable {
             traces =
                     new TraceExporter(
                             tracing,
+                            TracingHeaders.read(config),
                             Version.current(),
                             quorate.view().cluster().toString(),
                             quorate.view().self().value());
@@ -171,15 +173,17 @@ public final class RunningNode implements AutoCloseable {
 
     private @Nullable NodeAdmin admin(QuorateConfig config, KvStateMachines machines)
             throws IOException {
-        if (config.doors().admin().isEmpty()) {
+        String plain = config.doors().admin();
+        AdminServer.TlsListener secure = secure(config);
+        if (plain.isEmpty() && secure == null) {
             return null;
         }
         NodeAdmin started =
                 NodeAdmin.start(
                         quorate,
                         config.directory(),
-                        address(config.doors().admin()),
-                        secure(config),
+                        plain.isEmpty() ? null : address(plain),
+                        secure,
                         new RedisReports(
                                 redis,
                                 traces,

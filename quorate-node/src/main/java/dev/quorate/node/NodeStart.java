@@ -45,6 +45,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.wire.PeerMessage;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,13 +177,14 @@ final class NodeStart {
         if (identity == null) {
             return new DisabledLinks();
         }
+        InetSocketAddress own = Addresses.own(config.links().listen(), network.names());
         LinksOptions options =
                 LinksOptions.of(
                                 catalog.cluster(),
                                 catalog.self(),
                                 catalog.bootEpoch(),
                                 build(),
-                                Addresses.own(config.links().listen(), network.names()),
+                                own,
                                 peers)
                         .withOffered(network.offered())
                         .withClusterVersionMax(ClusterCatalog.SUPPORTED.max())
@@ -194,7 +196,7 @@ final class NodeStart {
                         .withUdpPayloadBytes(config.links().udpPayloadBytes())
                         .withBulk(
                                 BulkOptions.DEFAULT
-                                        .withPort(config.links().bulkPort())
+                                        .withPort(SnapshotPort.choose(config, own, catalog.peers()))
                                         .withBytesPerSecond(config.links().bulkBytesPerSecond()));
         return config.links().transport().equals("tcp")
                 ? Links.overTcp(options, identity, adapter)

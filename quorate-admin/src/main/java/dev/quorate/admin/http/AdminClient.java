@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +34,27 @@ public final class AdminClient implements AutoCloseable {
     ///
     /// @param url `http://host:port`
     /// @param token null if none is available: then only reading works
+    /// @param certificate the file of the certificate that the node must present; null to verify it
+    ///   by its CA
     /// @param node the node that is to answer, over its link; null for the one at `url`
-    public record AdminEndpoint(String url, @Nullable AdminToken token, @Nullable Long node) {
+    public record AdminEndpoint(
+            String url,
+            @Nullable AdminToken token,
+            @Nullable Path certificate,
+            @Nullable Long node) {
+        /// An interface without TLS, or with a certificate of a trusted CA.
         public AdminEndpoint(String url, @Nullable AdminToken token) {
             this(url, token, null);
         }
 
+        /// The node at `url` itself.
+        public AdminEndpoint(String url, @Nullable AdminToken token, @Nullable Path certificate) {
+            this(url, token, certificate, null);
+        }
+
         /// Another node of the cluster, reached through this address.
         public AdminEndpoint to(long other) {
-            return new AdminEndpoint(url, token, other);
+            return new AdminEndpoint(url, token, certificate, other);
         }
 
         private URI uri(String path) {
@@ -100,7 +113,7 @@ public final class AdminClient implements AutoCloseable {
                                 new NoFields())
                         .header(AdminRoutes.ACTION_HEADER, "transfer")
                         .build();
-        HttpResponse<String> response = http.send(endpoint.url(), request);
+        HttpResponse<String> response = http.send(endpoint, request);
         if (response.statusCode() == GATEWAY_TIMEOUT) {
             return ActionResult.unknown(String.valueOf(refused(response).getMessage()));
         }
@@ -130,7 +143,7 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private String answer(HttpRequest request, AdminEndpoint endpoint) throws IOException {
-        HttpResponse<String> response = http.send(endpoint.url(), request);
+        HttpResponse<String> response = http.send(endpoint, request);
         if (response.statusCode() != OK) {
             throw refused(response);
         }

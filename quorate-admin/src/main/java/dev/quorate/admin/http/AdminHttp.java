@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
 /// Sends requests to admin interfaces, also with TLS. Thread-safe.
@@ -16,15 +17,15 @@ import javax.net.ssl.SSLException;
 /// that begin with `https://`; without it, those of Java are used. `QUORATE_CLIENT_CERTIFICATE` and
 /// `QUORATE_CLIENT_KEY` name the user's own certificate and key, if the user has one.
 final class AdminHttp implements AutoCloseable {
+    private final Duration connect;
     private final HttpClient http;
+    private final Map<Path, HttpClient> pinned = new ConcurrentHashMap<>();
 
     /// @param connect time limit for connecting
     /// @throws TlsFilesRefused if a file cannot be used
     AdminHttp(Duration connect, Map<String, String> environment) {
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(connect);
+        this.connect = connect;
+        HttpClient.Builder builder = builder();
         AdminTls files =
                 new AdminTls(
                         "",
@@ -41,17 +42,38 @@ final class AdminHttp implements AutoCloseable {
         http = builder.build();
     }
 
+    private HttpClient.Builder builder() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connect);
+    }
+
     /// Sends a request and waits for the answer.
     ///
-    /// @param url of the node, for messages
     /// @throws IOException if the node does not answer; the message gives the reason
-    HttpResponse<String> send(String url, HttpRequest request) throws IOException {
+    HttpResponse<String> send(AdminClient.AdminEndpoint endpoint, HttpRequest request)
+            throws IOException {
+        String url = endpoint.url();
+        Path certificate = endpoint.certificate();
+        HttpClient client =
+                certificate == null
+                        ? http
+                        : pinned.computeIfAbsent(
+                                certificate,
+                                file ->
+                                        builder()
+                                                .sslContext(PinnedCertificate.context(file))
+                                                .build());
         try {
-            return http.send(request, HttpResponse.BodyHandlers.ofString());
+            return client.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while asking " + url, e);
         } catch (SSLException e) {
+            if (certificate != null) {
+                throw new IOException(
+                        "%s does not present %s (%s): if the file was replaced, restart the node, or use --admin"
+                                .formatted(url, certificate, e.getMessage()),
+                        e);
+            }
             throw new IOException(
                     ("%s has no certificate that is trusted here (%s): set QUORATE_CLIENT_CA to the"
                                     + " file of its authority")
@@ -67,5 +89,7 @@ final class AdminHttp implements AutoCloseable {
     public void close() {
         http.shutdownNow();
         http.close();
+        pinned.values().forEach(HttpClient::shutdownNow);
+        pinned.values().forEach(HttpClient::close);
     }
 }

@@ -34,7 +34,7 @@ public record AdminRoute<Q, R>(
         OPEN,
         /// Needs no credential from this machine, although it is a change.
         OPEN_LOCALLY,
-        /// Replies with status 200 for yes and 503 for no.
+        /// Replies with status 200 for yes and 503 for no, also to `HEAD`.
         PROBE,
         /// Also matches with a slash at the end of the path.
         TRAILING_SLASH,
@@ -135,6 +135,9 @@ public record AdminRoute<Q, R>(
     /// Serves the route with a handler that chooses the status and sends the reply.
     void handle(HttpRules rules, Handler handler) {
         rules.route(Method.create(method), path, handler);
+        if (has(Trait.PROBE)) {
+            rules.route(Method.HEAD, path, handler);
+        }
         if (has(Trait.TRAILING_SLASH)) {
             rules.route(Method.create(method), path + "/", handler);
         }

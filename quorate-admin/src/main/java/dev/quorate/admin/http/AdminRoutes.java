@@ -3,11 +3,13 @@ package dev.quorate.admin.http;
 import dev.quorate.node.config.IdText;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.HttpRules;
 import io.helidon.webserver.http.HttpService;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Serves all routes of [AdminApi]: those of the services, the console for browsers, the state of
@@ -105,9 +107,9 @@ public record AdminRoutes(
         AdminApi.GROUP_TRANSFER.handle(
                 rules, (request, response) -> transfer(actions, request, response));
         AdminApi.METRICS.handle(rules, (_, response) -> metrics(views, response));
-        AdminApi.HEALTH.handle(rules, (_, response) -> ready(views, response));
-        AdminApi.READY.handle(rules, (_, response) -> ready(views, response));
-        AdminApi.LIVE.handle(rules, (_, response) -> live(views, response));
+        AdminApi.HEALTH.handle(rules, (request, response) -> ready(views, request, response));
+        AdminApi.READY.handle(rules, (request, response) -> ready(views, request, response));
+        AdminApi.LIVE.handle(rules, (request, response) -> live(views, request, response));
     }
 
     private static void transfer(
@@ -150,18 +152,23 @@ public record AdminRoutes(
     }
 
     /// Answers a liveness check: 503 only if the process must be restarted.
-    private static void live(Views views, ServerResponse response) {
+    private static void live(Views views, ServerRequest request, ServerResponse response) {
         ClusterInfo info = views.clusterInfo();
         Status status = info.alive() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
         String cause = info.alive() ? "" : info.detail();
-        send(response, status, ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
+        probed(
+                request,
+                response,
+                status,
+                ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
     }
 
     /// Answers a readiness check: 200 if the node should receive requests.
-    private static void ready(Views views, ServerResponse response) {
+    private static void ready(Views views, ServerRequest request, ServerResponse response) {
         NodeReport report = views.report();
         Status status = report.ready() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
-        send(
+        probed(
+                request,
                 response,
                 status,
                 ReportJson.write(new Ready(report.ready(), report.lifecycle(), reason(report))));
@@ -174,6 +181,17 @@ public record AdminRoutes(
     private static String reason(NodeReport report) {
         String cause = report.cause();
         return cause == null ? "" : cause;
+    }
+
+    /// Replies to a probe. The library would send a body in reply to `HEAD`, too.
+    private static void probed(
+            ServerRequest request, ServerResponse response, Status status, String json) {
+        if (request.prologue().method().equals(Method.HEAD)) {
+            response.contentLength(json.getBytes(StandardCharsets.UTF_8).length);
+            response.status(status).header(HeaderNames.CONTENT_TYPE, "application/json").send();
+        } else {
+            send(response, status, json);
+        }
     }
 
     private static void send(ServerResponse response, Status status, String json) {

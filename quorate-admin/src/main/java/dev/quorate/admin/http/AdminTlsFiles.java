@@ -10,6 +10,8 @@ import io.helidon.common.tls.TlsConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Reads certificates and keys for the admin interface and its clients.
@@ -41,18 +43,21 @@ public final class AdminTlsFiles {
             tls.privateKey(own).privateKeyCertChain(own);
         }
         if (!files.clientAuthority().isEmpty()) {
-            Path authority = readable(directory, files.clientAuthority());
-            Keys trusted =
-                    keys(
-                            authority + " has no certificate",
-                            pem -> pem.certificates(content(authority)));
-            if (trusted.certs().isEmpty()) {
-                // an empty list would mean the public CAs that Java trusts
-                throw new TlsFilesRefused(authority + " has no certificate in PEM");
-            }
-            tls.clientAuth(TlsClientAuth.OPTIONAL).trust(trusted.certs());
+            tls.clientAuth(TlsClientAuth.OPTIONAL)
+                    .trust(certificates(directory.resolve(files.clientAuthority())));
         }
         return tls.build();
+    }
+
+    /// The certificates in a file; at least one.
+    static List<X509Certificate> certificates(Path file) {
+        Path path = readable(Path.of(""), file.toString());
+        Keys found = keys(path + " has no certificate", pem -> pem.certificates(content(path)));
+        if (found.certs().isEmpty()) {
+            // an empty list would mean the public CAs that Java trusts
+            throw new TlsFilesRefused(path + " has no certificate in PEM");
+        }
+        return found.certs();
     }
 
     private static Keys keys(String problem, Consumer<PemKeys.Builder> files) {

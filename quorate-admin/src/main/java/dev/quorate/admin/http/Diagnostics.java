@@ -32,6 +32,11 @@ public final class Diagnostics {
     /// those for joining are longer.
     private static final Pattern SECRET = Pattern.compile("([0-9A-Za-z_-]{8})[0-9A-Za-z_-]{32,}");
 
+    /// The user and password of a URL, as logs of earlier releases have them.
+    private static final Pattern URL_USER = Pattern.compile("(https?://)[^\\s/]*@");
+
+    private static final Pattern URL_QUERY = Pattern.compile("(https?://[^\\s?]*\\?)\\S+");
+
     private Diagnostics() {}
 
     /// The node of this process.
@@ -72,17 +77,23 @@ public final class Diagnostics {
                 log(directory.resolve("node.log")));
     }
 
-    /// The settings; none of them is a secret, since keys are in files.
+    /// The settings; keys and passwords are in files, but a URL may have one.
     private static List<Setting> settings(Path directory) {
         if (!Files.exists(directory.resolve(QuorateConfig.FILE))) {
             return List.of(); // the node runs inside another program, which configures it
         }
         try {
             return QuorateConfig.load(directory).explained().stream()
-                    .map(one -> new Setting(one.setting().key(), one.value(), one.origin()))
+                    .map(one ->
+                            new Setting(
+                                    one.setting().key(),
+                                    withoutUrlSecrets(one.value()),
+                                    one.origin()))
                     .toList();
         } catch (ConfigRefused refused) {
-            return List.of(new Setting("error", String.valueOf(refused.getMessage()), ""));
+            return List.of(
+                    new Setting(
+                            "error", withoutUrlSecrets(String.valueOf(refused.getMessage())), ""));
         }
     }
 
@@ -121,7 +132,11 @@ public final class Diagnostics {
 
     /// Shortens everything that could be a credential to its first 8 characters.
     static String withoutSecrets(String text) {
-        return SECRET.matcher(text).replaceAll("$1…");
+        return SECRET.matcher(withoutUrlSecrets(text)).replaceAll("$1…");
+    }
+
+    private static String withoutUrlSecrets(String text) {
+        return URL_QUERY.matcher(URL_USER.matcher(text).replaceAll("$1…@")).replaceAll("$1…");
     }
 
     private static String threads() {

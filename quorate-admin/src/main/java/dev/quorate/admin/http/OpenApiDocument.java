@@ -31,6 +31,11 @@ final class OpenApiDocument {
         for (AdminRoute<?, ?> route : AdminApi.ALL) {
             paths.withObjectProperty(route.path())
                     .set(route.method().toLowerCase(Locale.ROOT), operation(route));
+            if (route.has(Trait.PROBE)) {
+                ObjectNode head = operation(route);
+                head.get("responses").forEach(reply -> ((ObjectNode) reply).remove("content"));
+                paths.withObjectProperty(route.path()).set("head", head);
+            }
         }
         ObjectNode components = document.putObject("components");
         ObjectNode schemes = components.putObject("securitySchemes");
@@ -80,6 +85,15 @@ final class OpenApiDocument {
         }
         ObjectNode responses = operation.putObject("responses");
         responses.set("200", reply(route.has(Trait.PROBE) ? "Yes" : "OK", route.reply()));
+        if (route.reply() == String.class) {
+            boolean isJson = route.path().endsWith(".json");
+            responses
+                    .withObjectProperty("200")
+                    .putObject("content")
+                    .putObject(isJson ? "application/json" : "text/plain")
+                    .putObject("schema")
+                    .put("type", isJson ? "object" : "string");
+        }
         if (route.has(Trait.PROBE)) {
             responses.set("503", reply("No", route.reply()));
         }

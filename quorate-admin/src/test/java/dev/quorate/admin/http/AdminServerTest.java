@@ -220,6 +220,33 @@ class AdminServerTest {
                 .hasMessageContaining("none.pem does not exist");
     }
 
+    @Test
+    void withTlsAloneALocalCommandTrustsOnlyTheCertificateOfTheNode() throws Exception {
+        PemAuthority authority = new PemAuthority(directory);
+        authority.issue("node");
+        authority.issue("alice");
+        AdminToken token = AdminToken.openOrCreate(directory);
+        AdminUsers users = new AdminUsers(new Settings());
+        AdminTls files = new AdminTls("", "node.pem", "node.key", "");
+        AdminServer.TlsListener secure = AdminTlsFiles.listener(ANY_PORT, directory, files);
+        try (AdminServer server = start(null, secure, users, new AdminAccess(token, users));
+                AdminClient client = new AdminClient()) {
+            assertThat(server.url()).startsWith("https://");
+            Path own = directory.resolve("node.pem");
+            var trusting = new AdminClient.AdminEndpoint(server.url(), token, own);
+            var anonymous = new AdminClient.AdminEndpoint(server.url(), null, own);
+            var other =
+                    new AdminClient.AdminEndpoint(
+                            server.url(), token, directory.resolve("alice.pem"));
+
+            assertThat(client.text(trusting, AdminApi.OPEN_API)).contains("/v1/status");
+            assertThatThrownBy(() -> client.text(anonymous, AdminApi.OPEN_API))
+                    .hasMessageContaining("needs the node's admin token");
+            assertThatThrownBy(() -> client.text(other, AdminApi.OPEN_API))
+                    .hasMessageContaining("does not present");
+        }
+    }
+
     private Map<String, String> withCertificate(String name) {
         return Map.of(
                 "QUORATE_CLIENT_CA", directory.resolve("ca.pem").toString(),
@@ -234,7 +261,8 @@ class AdminServerTest {
             request.header("Authorization", authorization);
         }
         try (AdminHttp http = new AdminHttp(Duration.ofSeconds(30), environment)) {
-            return http.send(url, request.build()).statusCode();
+            return http.send(new AdminClient.AdminEndpoint(url, null), request.build())
+                    .statusCode();
         }
     }
 

@@ -79,6 +79,9 @@ class OpenApiTest {
         ConsoleFiles.MODULES.forEach(name -> expected.add("/console/" + name + ".js GET"));
         for (AdminRoute<?, ?> route : AdminApi.ALL) {
             expected.add(name(route));
+            if (route.has(AdminRoute.Trait.PROBE)) {
+                expected.add(route.path() + " HEAD");
+            }
             if (route.has(AdminRoute.Trait.TRAILING_SLASH)) {
                 expected.add(route.path() + "/ " + route.method());
             }
@@ -94,6 +97,9 @@ class OpenApiTest {
             assertThat(operation.path("x-role").asText("viewer"))
                     .as(name(route))
                     .isEqualTo(route.role().text());
+            assertThat(operation.at("/responses/200/content").findValue("schema"))
+                    .as("result of " + name(route))
+                    .isNotEmpty();
         }
     }
 

@@ -98,7 +98,9 @@ final class AdminOptions {
                 .map(node -> {
                     Path where = node.directory();
                     return new DebugBundle.Source(
-                            new AdminEndpoint(node.admin(), tokenIn(where, token)), where);
+                            new AdminEndpoint(
+                                    node.admin(), tokenIn(where, token), node.certificate()),
+                            where);
                 })
                 .toList();
     }

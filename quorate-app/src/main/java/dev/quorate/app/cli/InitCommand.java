@@ -50,7 +50,9 @@ public final class InitCommand implements Callable<Integer> {
             names = "--node",
             required = true,
             paramLabel = "LINKS,REDIS,ADMIN",
-            description = "Addresses (host:port) of one node; once for each of 1, 2, 3 or 5 nodes.")
+            description =
+                    "Addresses (host:port) of one node; once for each of 1, 2, 3 or 5 nodes. With"
+                            + " admin.tls, ADMIN is optional.")
     private List<String> nodes = List.of();
 
     @Option(
@@ -58,8 +60,8 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = {
                 "Output of `quorate cert request` from a node's machine; once for each --node, in"
-                    + " the same order, so that no key leaves its machine. Without it, the keys are"
-                    + " created here and must be copied with their directories.",
+                        + " the same order, so that no key leaves its machine. Without it, the keys are"
+                        + " created here and must be copied with their directories.",
             })
     private List<Path> requests = List.of();
 
@@ -118,18 +120,20 @@ public final class InitCommand implements Callable<Integer> {
         List<Founders.Founder> founders = new ArrayList<>();
         for (String node : nodes) {
             String[] addresses = node.split(",", -1);
-            if (addresses.length != ADDRESSES) {
+            boolean isTlsAlone = addresses.length == ADDRESSES - 1 && all.containsKey("admin.tls");
+            if (addresses.length != ADDRESSES && !isTlsAlone) {
                 throw new CommandFailure(
                         "--node "
                                 + node
-                                + " is invalid: it must be three addresses, LINKS,REDIS,ADMIN.");
+                                + " is invalid: it must be three addresses, LINKS,REDIS,ADMIN; with"
+                                + " --set admin.tls the third is optional.");
             }
             founders.add(
                     new Founders.Founder(
                             root.resolve("node-" + (founders.size() + 1)),
                             addresses[0],
                             addresses[1],
-                            addresses[2],
+                            isTlsAlone ? "" : addresses[2],
                             all,
                             requests.isEmpty()
                                     ? ""

@@ -24,7 +24,13 @@ public record ClusterLocator(List<Node> nodes) {
     ///
     /// @param admin `http://host:port` of its admin interface
     /// @param directory the node's directory; null if unknown
-    public record Node(String admin, @Nullable Path directory) {}
+    /// @param certificate the file of the certificate that `admin` must present; null to verify it
+    ///   by its CA
+    public record Node(String admin, @Nullable Path directory, @Nullable Path certificate) {
+        Node(String admin, @Nullable Path directory) {
+            this(admin, directory, null);
+        }
+    }
 
     public ClusterLocator {
         nodes = List.copyOf(nodes);
@@ -70,12 +76,20 @@ public record ClusterLocator(List<Node> nodes) {
             return null;
         }
         try {
-            String listen = QuorateConfig.load(directory).doors().admin();
-            if (listen.isEmpty()) {
-                throw new CommandFailure(
-                        "The node in " + directory + " has no admin interface: set admin.listen.");
+            QuorateConfig.Doors doors = QuorateConfig.load(directory).doors();
+            if (!doors.admin().isEmpty()) {
+                return new Node(url(doors.admin()), directory);
             }
-            return new Node(url(listen), directory);
+            QuorateConfig.AdminTls tls = doors.adminTls();
+            if (tls.listen().isEmpty()) {
+                throw new CommandFailure(
+                        "The node in "
+                                + directory
+                                + " has no admin interface: set admin.listen or admin.tls.");
+            }
+            String address = tls.listen().replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:");
+            return new Node(
+                    url("https://" + address), directory, directory.resolve(tls.certificate()));
         } catch (ConfigRefused e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }

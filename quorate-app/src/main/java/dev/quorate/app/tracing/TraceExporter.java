@@ -4,6 +4,7 @@ import dev.quorate.kv.client.CommandTrace;
 import dev.quorate.kv.client.CommandTracer;
 import dev.quorate.node.config.QuorateConfig.TracingSettings;
 import io.opentelemetry.api.metrics.MeterProvider;
+import io.opentelemetry.exporter.internal.FailedExportException.HttpExportException;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -49,15 +51,23 @@ public final class TraceExporter implements CommandTracer, AutoCloseable {
 
     /// Starts the thread.
     ///
+    /// @param headers sent with each request
     /// @param version version of the program
-    public TraceExporter(TracingSettings settings, String version, String cluster, long node) {
+    public TraceExporter(
+            TracingSettings settings,
+            Map<String, String> headers,
+            String version,
+            String cluster,
+            long node) {
         LIBRARY_LOG.setLevel(Level.OFF);
-        endpoint = tracesUrl(settings.endpoint());
+        String url = tracesUrl(settings.endpoint());
+        endpoint = url.replaceFirst("\\?.*", ""); // for the log: a query may have a key
         ratio = settings.ratio();
         spans = new CommandSpans(version, cluster, node);
         exporter =
                 OtlpHttpSpanExporter.builder()
-                        .setEndpoint(endpoint)
+                        .setEndpoint(url)
+                        .setHeaders(() -> headers)
                         .setConnectTimeout(TIMEOUT)
                         .setTimeout(TIMEOUT)
                         .setRetryPolicy(null)
@@ -70,7 +80,7 @@ public final class TraceExporter implements CommandTracer, AutoCloseable {
     private static String tracesUrl(String endpoint) {
         String path = URI.create(endpoint).getPath();
         return path.isEmpty() || path.equals("/")
-                ? endpoint.replaceFirst("/$", "") + TRACES_PATH
+                ? endpoint.replaceFirst("/?(\\?.*)?$", TRACES_PATH + "$1")
                 : endpoint;
     }
 
@@ -138,6 +148,14 @@ public final class TraceExporter implements CommandTracer, AutoCloseable {
         Throwable failure = result.getFailureThrowable();
         if (result.isSuccess()) {
             return "";
+        }
+        if (failure instanceof HttpExportException refused && refused.getResponse() != null) {
+            int status = refused.getResponse().getStatusCode();
+            return "HTTP status "
+                    + status
+                    + (status == 401 || status == 403
+                            ? "; check the credentials in tracing.headers-file"
+                            : "");
         }
         return failure == null ? "no answer in time" : failure.toString();
     }

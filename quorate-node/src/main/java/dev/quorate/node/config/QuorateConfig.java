@@ -71,7 +71,7 @@ public record QuorateConfig(
     ///   comma-separated
     /// @param udpPayloadBytes largest UDP payload sent
     /// @param transport `quic` or `tcp`
-    /// @param bulkPort port from which peers fetch snapshots; 0 for any free port
+    /// @param bulkPort port from which peers fetch snapshots; 0 if the node chooses it
     /// @param bulkBytesPerSecond maximum rate at which snapshots are sent
     /// @param enrol `host:port` where other nodes request certificates (TCP)
     /// @param certificateValidity validity of the certificates that this node issues
@@ -315,10 +315,6 @@ public record QuorateConfig(
             throw settings.refuse(
                     SettingKey.ADMIN_TLS, "admin.certificate and admin.key must be set, too");
         }
-        if (!tls.listen().isEmpty() && settings.text(SettingKey.ADMIN_LISTEN).isEmpty()) {
-            throw settings.refuse(
-                    SettingKey.ADMIN_TLS, "admin.listen must be set, too, for this machine");
-        }
         return tls;
     }
 
@@ -338,7 +334,9 @@ public record QuorateConfig(
                 settings.text(SettingKey.LINKS_SEEDS),
                 udpPayloadBytes,
                 transport,
-                settings.count(SettingKey.LINKS_BULK_PORT),
+                settings.text(SettingKey.LINKS_BULK_PORT).equals("auto")
+                        ? 0
+                        : settings.count(SettingKey.LINKS_BULK_PORT),
                 bulkBytesPerSecond,
                 enrol(settings, transport),
                 settings.duration(SettingKey.CERTIFICATES_VALIDITY),

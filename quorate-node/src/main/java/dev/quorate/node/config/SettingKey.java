@@ -35,9 +35,9 @@ public enum SettingKey {
     LINKS_BULK_PORT(
             "links.bulk-port",
             SettingType.PORT,
-            "0",
-            "port from which peers fetch snapshots, on the host of links.listen; 0 for any free"
-                    + " port"),
+            "auto",
+            "port from which peers fetch snapshots, on the host of links.listen; auto for its port"
+                    + " plus 10000, 0 for any free port"),
     LINKS_BULK_RATE(
             "links.bulk-rate",
             SettingType.SIZE,
@@ -187,7 +187,7 @@ public enum SettingKey {
             SettingType.CONSISTENCY,
             "linearizable",
             "how a leader makes sure that it still leads before it replies to a Redis client: it"
-                + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
+                    + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
     REDIS_READONLY(
             "redis.readonly",
             SettingType.FRESHNESS,
@@ -240,7 +240,7 @@ public enum SettingKey {
             "admin.tls",
             SettingType.ADDRESS,
             "",
-            "listen address of the admin interface with TLS, for other hosts; needs"
+            "listen address of the admin interface with TLS, beside admin.listen or alone; needs"
                     + " admin.certificate and admin.key"),
     ADMIN_CERTIFICATE(
             "admin.certificate",
@@ -264,6 +264,11 @@ public enum SettingKey {
             SettingType.RATIO,
             "0.001",
             "share of the commands of Redis clients that are traced"),
+    TRACING_HEADERS_FILE(
+            "tracing.headers-file",
+            SettingType.FILE,
+            "",
+            "file with HTTP headers for the collector, such as Authorization: one on each line"),
     ENGINE_KIND(
             "engine.kind", SettingType.ENGINE, "rocksdb", "storage engine of the key-value data");
 

@@ -26,8 +26,8 @@ enum SettingType {
     ORDER("connection or vshard"),
     ADMISSION("refuse or last-known"),
     FRESHNESS("local, lease, linearizable, or a maximum age such as 10s"),
-    PORT("a port from 0 to 65535"),
-    URL("a URL such as http://127.0.0.1:4318, or nothing"),
+    PORT("a port from 0 to 65535, or auto"),
+    URL("a URL such as http://127.0.0.1:4318, without user and password, or nothing"),
     RATIO("a number from 0 to 1"),
     FILE("a path, relative to the node's directory or absolute, or nothing");
 
@@ -64,7 +64,9 @@ enum SettingType {
             case ADMISSION -> text.equals("refuse") || text.equals("last-known");
             case CONSISTENCY -> text.equals("linearizable") || text.equals("lease");
             case FRESHNESS -> text.equals("local") || CONSISTENCY.accepts(text) || isDuration(text);
-            case PORT -> text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX;
+            case PORT ->
+                    text.equals("auto")
+                            || (text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX);
             case FILE -> isPath(text);
             case URL -> text.isEmpty() || isUrl(text);
             case RATIO -> text.matches("0|1|[01]?\\.\\d{1,15}") && Double.parseDouble(text) <= 1;
@@ -85,6 +87,7 @@ enum SettingType {
         try {
             URI url = new URI(text);
             return url.getHost() != null
+                    && url.getRawUserInfo() == null
                     && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()));
         } catch (URISyntaxException invalid) {
             return false;

@@ -177,6 +177,16 @@ public final class Settings {
                             .formatted(origin, key, SettingKey.nearest(key, SettingKey.keys())));
         }
         String value = setting.type().normalized(text);
+        if (setting == SettingKey.TRACING_ENDPOINT && !setting.type().accepts(value)) {
+            // without the text, which may have a password
+            throw new ConfigRefused(
+                    "%s: %s must be %s; credentials belong in %s"
+                            .formatted(
+                                    origin,
+                                    key,
+                                    setting.allowed(),
+                                    SettingKey.TRACING_HEADERS_FILE.key()));
+        }
         if (!setting.type().accepts(value)) {
             throw new ConfigRefused(
                     "%s: %s = \"%s\" is not allowed; it must be %s"

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ class ArchiveIT {
     void clusterRunsFromTheUnpackedArchive() throws Exception {
         Path home = unpacked();
         assertThat(home.resolve("LICENSE")).exists();
+        assertThat(home.resolve("THIRD-PARTY-NOTICES.txt")).exists();
         assertThat(home.resolve("deploy/quorate.service")).exists();
         assertThat(home.resolve("share/bash-completion/completions/quorate"))
                 .content()
@@ -52,6 +55,35 @@ class ArchiveIT {
         } finally {
             dev.destroy();
             assertThat(dev.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        }
+    }
+
+    @Test
+    void zipHasTheLibrariesOfAllPlatformsAndANoticeForEachLibrary() throws IOException {
+        List<Path> archives = new ArrayList<>();
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(Path.of("target"), "quorate-*.zip")) {
+            found.forEach(archives::add);
+        }
+        assumeTrue(!archives.isEmpty(), "-Dfast makes no archives");
+        try (FileSystem zip = FileSystems.newFileSystem(archives.getFirst());
+                Stream<Path> top = Files.list(zip.getPath("/"))) {
+            Path home = top.findFirst().orElseThrow();
+            List<String> libraries;
+            try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+                libraries =
+                        files.map(file -> file.getFileName().toString())
+                                .filter(name ->
+                                        name.endsWith(".jar") && !name.startsWith("quorate-"))
+                                .toList();
+            }
+            assertThat(libraries)
+                    .filteredOn(name -> name.startsWith("netty-codec-native-quic"))
+                    .map(name -> name.replaceAll(".*Final-|\\.jar", ""))
+                    .contains("linux-x86_64", "linux-aarch_64", "osx-x86_64", "osx-aarch_64");
+            assertThat(Files.readString(home.resolve("THIRD-PARTY-NOTICES.txt")))
+                    .contains(libraries)
+                    .contains("LICENSE.boringssl.txt of netty", "LICENSE.quiche.txt of netty");
         }
     }
 

@@ -23,18 +23,20 @@ class DebianPackageIT {
     @TempDir private Path directory;
     private Path root;
     private Path packageFile;
+    private String architecture;
 
     @BeforeEach
-    void prepare() throws IOException {
+    void prepare() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "this system has no dpkg");
+        root = Files.createDirectory(directory.resolve("root"));
+        architecture = run("dpkg", "--print-architecture").strip();
         List<Path> packages = new ArrayList<>();
         try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(Path.of("target"), "quorate_*.deb")) {
+                Files.newDirectoryStream(Path.of("target"), "quorate_*_" + architecture + ".deb")) {
             found.forEach(packages::add);
         }
         assumeTrue(!packages.isEmpty(), "-Dfast makes no packages");
         packageFile = packages.getFirst().toAbsolutePath();
-        root = Files.createDirectory(directory.resolve("root"));
     }
 
     @Test
@@ -48,7 +50,14 @@ class DebianPackageIT {
                 .content()
                 .contains("ExecStart=/opt/quorate/bin/quorate start", "/etc/default/quorate");
         assertThat(run("dpkg-deb", "--field", packageFile.toString()))
-                .contains("Package: quorate", "Architecture: all");
+                .contains("Package: quorate", "Architecture: " + architecture, "libstdc++6");
+        // RocksDB, QUIC and epoll, for this processor only
+        assertThat(root.resolve("opt/quorate/lib/native").toFile().list()).hasSize(3);
+        assertThat(root.resolve("usr/share/doc/quorate/copyright"))
+                .content()
+                .contains("Apache License", "logback-core", "LICENSE.quiche.txt", "Zstandard");
+        assertThat(run("zcat", root.resolve("usr/share/doc/quorate/changelog.gz").toString()))
+                .startsWith("quorate (");
         assertThat(run(root.resolve("opt/quorate/bin/quorate").toString(), "--version"))
                 .startsWith("quorate ");
     }
@@ -98,6 +107,45 @@ class DebianPackageIT {
         assertThat(new String(preinst.getInputStream().readAllBytes(), UTF_8))
                 .contains("Remove the link, then install the package");
         assertThat(preinst.waitFor()).isEqualTo(1);
+    }
+
+    @Test
+    void updateDoesNotWaitForTheClusterAndNamesAMissingJava() throws Exception {
+        assumeTrue(run("id", "-u").strip().equals("0"), "only root may mount");
+        run("dpkg-deb", "--raw-extract", packageFile.toString(), root.toString());
+        Path programs = Files.createDirectory(root.resolve("programs"));
+        for (String name : List.of("systemctl", "deb-systemd-invoke", "getent")) {
+            Path program = programs.resolve(name);
+            Files.writeString(
+                    program,
+                    "#!/bin/sh\n[ $1 = is-active ] && echo activating || echo " + name + " $*\n");
+            assertThat(program.toFile().setExecutable(true)).isTrue();
+        }
+        // in a mount namespace: a machine with systemd and the package, first with Java
+        String script =
+                """
+                root=$DPKG_ROOT; unset DPKG_ROOT
+                export PATH=$root/programs:/usr/bin:/bin
+                mount -t tmpfs none /run; mount -t tmpfs none /var/lib
+                mkdir -p /run/systemd/system /var/lib/quorate
+                mount --bind $root/opt /opt; mount --bind $root/etc/default /etc/default
+                [ ! -d /usr/lib/jvm ] || mount -t tmpfs none /usr/lib/jvm
+                echo JAVA_HOME=$root/java > /etc/default/quorate
+                mkdir -p $root/java/bin; cp /bin/true $root/java/bin/java
+                echo 'JAVA_VERSION="25"' > $root/java/release
+                $root/DEBIAN/postinst configure 0.0.1
+                echo 'JAVA_VERSION="17"' > $root/java/release
+                $root/DEBIAN/postinst configure
+                """;
+
+        assertThat(run("unshare", "--mount", "bash", "-ec", script).lines())
+                .map(line -> line.replaceFirst(",.*", ""))
+                .containsExactly(
+                        "systemctl daemon-reload",
+                        "deb-systemd-invoke stop quorate.service",
+                        "systemctl start --no-block quorate.service",
+                        "quorate: Java 25 is missing",
+                        "systemctl daemon-reload");
     }
 
     /// Runs dpkg for the system in `root`: its scripts run outside of it, and see `DPKG_ROOT`.

@@ -5,65 +5,57 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.cluster.JavaCommand;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Runs the commands of the manual as they are. The manual's machines `10.0.0.i` are loopback
-/// addresses of this one with directories of their own, which small scripts in the place of `ssh`,
-/// `sudo`, `scp`, `apt-get` and `systemctl` use.
+/// Runs the commands of the manual as they are. The manual's machines `10.0.0.i` are those of a
+/// [MachineNetwork], with directories of their own. Small scripts stand in for `ssh`, `sudo` and
+/// `systemctl`; `scp` and `apt-get` do nothing, since `DebianPackageIT` installs the package.
 final class Machines implements AutoCloseable {
     private static final Path MANUAL = Path.of("..", "docs", "operations");
-    private static final String SSH =
-            """
-            host=$1; shift
-            export MACHINE=$MACHINES/$host QUORATE_ADMIN_LISTEN=$host:8081
-            # 0.0.0.0 in the manual; a node that joins has no certificate for it
-            [ ! -e "$MACHINE/var/lib/quorate/tls/server.pem" ] ||
-                export QUORATE_ADMIN_TLS=$host:8443
-            unset QUORATE_ADMIN
-            mkdir -p "$MACHINE/var/lib/quorate"
-            cd "$MACHINE"
-            command=${*//\\/var\\/lib\\/quorate/$MACHINE/var/lib/quorate}
-            exec bash -c "${command//\\/backups/$MACHINE/backups}"
-            """;
+    private static final Path STAND_INS = Path.of("src", "test", "resources", "machines");
+    private static final Path UNIT = Path.of("..", "deploy", "quorate.service");
     private static final String SUDO = "[ \"$1\" != -u ] || shift 2\nexec \"$@\"\n";
-    private static final String SYSTEMCTL =
-            """
-            case "$*" in
-                "enable --now quorate" | "start quorate")
-                    nohup quorate start --quiet --dir "$MACHINE/var/lib/quorate" \\
-                        < /dev/null > "$MACHINE/output" 2>&1 &
-                    echo $! > "$MACHINE/pid" ;;
-                "stop quorate")
-                    kill "$(cat "$MACHINE/pid")"
-                    tail --pid="$(cat "$MACHINE/pid")" -f /dev/null ;;
-                *) exit 64 ;;
-            esac
-            """;
+    private static final Pattern PORT_ROW =
+            Pattern.compile("(?m)^\\| (\\d+) \\| (TCP|UDP) \\| ([^|]+) \\|");
 
     private final Path directory;
-    private final String network;
+    private final Map<String, String> environment;
+    private final MachineNetwork network = new MachineNetwork();
 
     /// @param directory an empty one
-    Machines(Path directory) throws IOException {
+    /// @param environment further variables for all machines
+    Machines(Path directory, Map<String, String> environment) throws IOException {
         this.directory = directory;
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        network = "127.%d.%d.".formatted(random.nextInt(1, 255), random.nextInt(255));
+        this.environment = environment;
         Path programs = Files.createDirectory(directory.resolve("bin"));
-        Files.createDirectory(directory.resolve("machines"));
-        install(programs, "ssh", SSH);
+        install(programs, "ssh", Files.readString(STAND_INS.resolve("ssh")));
+        install(programs, "systemctl", Files.readString(STAND_INS.resolve("systemctl")));
         install(programs, "sudo", SUDO);
-        install(programs, "systemctl", SYSTEMCTL);
         install(programs, "scp", "exit 0\n");
         install(programs, "apt-get", "exit 0\n");
         install(programs, "quorate", "exec " + quoted(JavaCommand.of()) + " \"$@\"\n");
+    }
+
+    /// Connects the machines, behind firewalls that open only the ports in a page's table.
+    void connect(String page) throws IOException {
+        network.create(
+                PORT_ROW.matcher(Files.readString(MANUAL.resolve(page)))
+                        .results()
+                        .map(row ->
+                                new MachineNetwork.OpenPort(
+                                        Integer.parseInt(row.group(1)),
+                                        row.group(2).toLowerCase(Locale.ROOT),
+                                        row.group(3).equals("nodes")))
+                        .toList());
     }
 
     /// The blocks of commands on a page of the manual for operators.
@@ -85,12 +77,15 @@ final class Machines implements AutoCloseable {
         String script = "set -euxo pipefail\n" + String.join("\n", blocks);
         Path printed = directory.resolve("printed.txt");
         ProcessBuilder shell =
-                new ProcessBuilder("bash", "-c", script.replace("10.0.0.", network))
+                new ProcessBuilder("ip", "netns", "exec", network.operator(), "bash", "-c", script)
                         .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(printed.toFile());
         shell.environment().merge("PATH", "", (path, _) -> directory.resolve("bin") + ":" + path);
         shell.environment().put("MACHINES", directory.resolve("machines").toString());
+        shell.environment().put("NETWORK", network.name());
+        shell.environment().put("UNIT", UNIT.toAbsolutePath().toString());
+        shell.environment().putAll(environment);
         Process process = shell.start();
         try {
             boolean ended = process.waitFor(10, TimeUnit.MINUTES);
@@ -114,21 +109,9 @@ final class Machines implements AutoCloseable {
                 .collect(Collectors.joining(" "));
     }
 
-    /// Stops all nodes.
+    /// Stops all nodes, and removes the network.
     @Override
     public void close() throws IOException {
-        try (DirectoryStream<Path> machines =
-                Files.newDirectoryStream(directory.resolve("machines"))) {
-            for (Path machine : machines) {
-                Path pid = machine.resolve("pid");
-                if (Files.exists(pid)) {
-                    ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
-                            .ifPresent(node -> {
-                                node.destroyForcibly();
-                                node.onExit().orTimeout(60, TimeUnit.SECONDS).join();
-                            });
-                }
-            }
-        }
+        network.close();
     }
 }

@@ -22,6 +22,7 @@ final class OtlpReceiver implements AutoCloseable {
 
     private final Queue<Span> spans = new ConcurrentLinkedQueue<>();
     private final HttpServer server;
+    private volatile String token = "";
 
     /// A received span.
     ///
@@ -39,6 +40,11 @@ final class OtlpReceiver implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
+    /// From now on, replies with 401 to requests without this bearer token.
+    void require(String bearer) {
+        token = bearer;
+    }
+
     /// All spans so far.
     List<Span> spans() {
         return List.copyOf(spans);
@@ -47,6 +53,12 @@ final class OtlpReceiver implements AutoCloseable {
     private void receive(HttpExchange exchange) throws IOException {
         try (exchange) {
             ByteBuffer request = ByteBuffer.wrap(exchange.getRequestBody().readAllBytes());
+            if (!token.isEmpty()
+                    && !("Bearer " + token)
+                            .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+                exchange.sendResponseHeaders(401, -1);
+                return;
+            }
             // ExportTraceServiceRequest → resource_spans → scope_spans → spans
             fields(
                     request,

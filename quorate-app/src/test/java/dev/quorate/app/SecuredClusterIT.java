@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the manual for operators: the page that leads from the package to a secured cluster, and on
 /// that cluster the commands of the other pages.
-@EnabledOnOs(OS.LINUX) // others have only one loopback address
+@EnabledOnOs(OS.LINUX) // network namespaces
 @Tag("full")
 class SecuredClusterIT {
     /// Commands that other tests run: they need a new or a stopped cluster.
@@ -29,7 +30,13 @@ class SecuredClusterIT {
                     "quorate backup /backups --stop", // BackupIT
                     "quorate groups constrain", // AdminInterfaceTest
                     "quorate drain", // AdminInterfaceTest
-                    "quorate init"); // the first page has it in full
+                    "quorate token create", // the first page has these in full
+                    "quorate join",
+                    "quorate init");
+
+    /// So that a few hundred writes make a stopped node need a snapshot.
+    private static final Map<String, String> SHORT_LOGS =
+            Map.of("QUORATE_RAFT_KEEP_ENTRIES", "100", "QUORATE_APPLY_FLUSH_EVERY", "2s");
 
     private static final String ADMINS =
             "https://10.0.0.1:8443,https://10.0.0.2:8443,https://10.0.0.3:8443";
@@ -39,14 +46,22 @@ class SecuredClusterIT {
     @Test
     void commandsOfTheManualMakeAndOperateASecuredCluster() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/redis-cli")), "redis-cli is not installed");
-        try (Machines machines = new Machines(directory)) {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root may make namespaces");
+        try (Machines machines = new Machines(directory, SHORT_LOGS)) {
+            machines.connect("secured-cluster.md");
             List<String> page = Machines.commands("secured-cluster.md");
             assertThat(page).hasSizeGreaterThan(6);
 
             String printed = machines.run(page);
 
-            assertThat(printed).contains("\nworld\n", "groups: 17 with a leader, 0 without");
+            assertThat(printed)
+                    .contains(
+                            "\nworld\n",
+                            "groups: 17 with a leader, 0 without",
+                            "Joined cluster",
+                            "\nagain\n");
             verifyThatStrangersAreRefused(machines);
+            catchUpBySnapshot(machines);
             operate(machines);
         }
     }
@@ -55,15 +70,54 @@ class SecuredClusterIT {
         String printed =
                 machines.run(
                         List.of(
-                                "redis-cli --tls --cacert servers.pem -h 10.0.0.2 GET hello",
-                                "redis-cli -h 10.0.0.2 GET hello || true",
+                                // a founder, and the node that has joined
+                                "for host in 10.0.0.2 10.0.0.6; do",
+                                "redis-cli --tls --cacert servers.pem -h $host GET hello | grep"
+                                        + " NOAUTH",
+                                "if redis-cli -h $host PING; then exit 1; fi",
+                                "done",
+                                // the firewall drops it, although the node listens there
+                                "timeout 0.5 bash -c ': < /dev/tcp/10.0.0.2/7400' || echo dropped"
+                                        + " $?",
                                 "export QUORATE_CLIENT_CA=servers.pem",
                                 // on a busy machine the first attempts may exceed a time limit
                                 "until { quorate nodes --admin https://10.0.0.2:8443 2>&1 || true;"
                                         + " } | grep 'needs the node.s admin token'; do :; done"));
         assertThat(printed)
-                .contains("NOAUTH", "needs the node's admin token")
+                .contains("\ndropped 124", "needs the node's admin token")
                 .doesNotContain("again");
+    }
+
+    /// Stops a replica of a key's group until the others have dropped the log that it needs.
+    private static void catchUpBySnapshot(Machines machines) throws Exception {
+        String printed =
+                machines.run(
+                        List.of(
+                                """
+                                export REDISCLI_AUTH=$(cat app.password)
+                                redis="redis-cli --tls --cacert servers.pem -h 10.0.0.1 -c --user app"
+                                log=machines/10.0.0.2/var/lib/quorate/node.log
+                                restored() { grep -c 'from a snapshot of' $log || true; }
+                                before=$(restored)
+                                for attempt in 1 2 3 4 5; do
+                                    ssh 10.0.0.2 systemctl stop quorate
+                                    # several groups, since the sixth node may have taken some
+                                    for key in a b c; do
+                                        $redis -r 250 -i 0.01 INCR $key > /dev/null &
+                                    done
+                                    wait
+                                    ssh 10.0.0.2 systemctl start quorate
+                                    for poll in $(seq $((attempt * 50))); do
+                                        [ "$(restored)" = "$before" ] || break 2
+                                        sleep 0.1
+                                    done
+                                done
+                                echo "new snapshots: $(($(restored) - before))"
+                                for i in 1 3 4 5 6; do ssh 10.0.0.$i nft list ruleset; done
+                                """));
+        assertThat(printed)
+                .containsPattern("\nnew snapshots: [1-9]")
+                .containsPattern("udp dport 17400 counter packets [1-9]");
     }
 
     private static List<String> commandsOf(String... pages) throws Exception {
@@ -97,32 +151,17 @@ class SecuredClusterIT {
         assertThat(printed)
                 .contains(
                         "CERTIFICATE ENDS", // health
-                        "Joined cluster", // join
                         "voters to spare", // what-if
                         "There is nothing to finalize"); // upgrade status
     }
 
-    /// The command with the machine on which it makes sense: the sixth joins and leaves again.
+    /// The command with the machine on which it makes sense: the sixth leaves again.
     private static String onMachine(String documented) {
         String line =
                 documented
                         .replace("n1:8081,n2:8081,n3:8081", ADMINS)
                         .replace("127.0.0.1:8081,127.0.0.1:8084", ADMINS)
-                        .replace("10.0.0.4", "10.0.0.6")
-                        .replace("NODE_DIR", "/var/lib/quorate")
                         .replace("--dir …", "--dir /var/lib/quorate");
-        if (line.startsWith("quorate token create")) {
-            return "ssh 10.0.0.1 '"
-                    + line
-                    + "'\nmkdir -p machines/10.0.0.6"
-                    + "\ncp machines/10.0.0.1/token machines/10.0.0.6/";
-        }
-        if (line.startsWith("quorate join")) {
-            return "ssh 10.0.0.6 '"
-                    + line
-                    + "'\nssh 10.0.0.6 systemctl start quorate"
-                    + "\nssh 10.0.0.6 quorate status --wait --dir /var/lib/quorate";
-        }
         if (line.startsWith("quorate nodes label")) {
             return "ssh 10.0.0.1 '" + line.replace("NODE", "1") + "'";
         }

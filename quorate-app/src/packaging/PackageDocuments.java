@@ -1,3 +1,5 @@
+package packaging;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
@@ -36,6 +38,8 @@ final class PackageDocuments {
 
     private PackageDocuments() {}
 
+    /// Writes all files.
+    ///
     /// @param arguments Maven's local repository, the version, and the time of the build
     public static void main(String[] arguments) throws Exception {
         Path documents = Files.createDirectories(TARGET.resolve("documents"));

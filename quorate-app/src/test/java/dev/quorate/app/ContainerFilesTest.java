@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ class ContainerFilesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("full")
     void podStartsAfterAnInterruptedUnpackingAndAfterTheKubeletHasChangedModes() throws Exception {
         Path founder = directory.resolve("founder");
         Map<String, String> settings = Map.of("engine.kind", "memory", "journal.segment", "8MiB");

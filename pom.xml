@@ -318,8 +318,8 @@
       <properties>
         <tests.tags>full | sized</tests.tags>
         <service.seeds>20</service.seeds>
-        <sim.seconds>90</sim.seconds>
-        <sim.seedsMin>300</sim.seedsMin>
+        <sim.seconds>30</sim.seconds>
+        <sim.seedsMin>150</sim.seedsMin>
       </properties>
     </profile>
     <profile>

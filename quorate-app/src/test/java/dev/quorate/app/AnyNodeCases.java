@@ -68,7 +68,8 @@ final class AnyNodeCases {
                 .hasMessageContaining("must be a node's id");
         assertThatThrownBy(() ->
                         client.call(
-                                new AdminEndpoint(asked.admin(), null, other), AdminApi.SLOW_LOG))
+                                new AdminEndpoint(asked.admin(), null).to(other),
+                                AdminApi.SLOW_LOG))
                 .hasMessageContaining("role operator");
     }
 

@@ -48,7 +48,7 @@ final class ChangeArchive implements AutoCloseable {
 
     /// How long to wait for a replica that has changes, and how long a writer without any round
     /// keeps its claim.
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration REPLICA_WAIT = Duration.ofSeconds(15);
 
     /// After a start the node compares its clock with others. Until then it may be wrong, and so
     /// would be the times in the archive.
@@ -302,7 +302,7 @@ final class ChangeArchive implements AutoCloseable {
                     new ReplicaFollower(
                             new ClusterExport(node),
                             node.view().self(),
-                            new ReplicaFollower.Bounds(BYTES_MAX, PATIENCE),
+                            new ReplicaFollower.Bounds(BYTES_MAX, REPLICA_WAIT),
                             lineage,
                             resumed == null ? 0 : resumed.untilMicros()),
                     out,
@@ -367,7 +367,7 @@ final class ChangeArchive implements AutoCloseable {
                         announcedFile = start.file();
                     }
                 } catch (WholeState.Failed noAnswer) {
-                    if (!id.isEmpty() && System.nanoTime() - roundNanos > PATIENCE.toNanos()) {
+                    if (!id.isEmpty() && System.nanoTime() - roundNanos > REPLICA_WAIT.toNanos()) {
                         throw noAnswer; // another node may reach the groups
                     }
                     late = String.valueOf(noAnswer.getMessage());

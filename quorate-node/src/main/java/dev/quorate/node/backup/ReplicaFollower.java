@@ -47,8 +47,8 @@ public final class ReplicaFollower implements ChangeSource {
     /// Limits of a follower.
     ///
     /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
-    /// @param patience how long to wait for a replica that has the changes which the others lack
-    public record Bounds(long bytesMax, Duration patience) {}
+    /// @param replicaWait how long to wait for a replica that has the changes which the others lack
+    public record Bounds(long bytesMax, Duration replicaWait) {}
 
     /// Creates a follower.
     ///
@@ -224,7 +224,7 @@ public final class ReplicaFollower implements ChangeSource {
     /// A replica that did not reply, or is replaying its log, may still have the changes.
     private void lacks(GroupId group) {
         long sinceNanos = lackingSince.computeIfAbsent(group, _ -> groups.nanos());
-        if (groups.nanos() - sinceNanos >= bounds.patience().toNanos()) {
+        if (groups.nanos() - sinceNanos >= bounds.replicaWait().toNanos()) {
             throw new ChangesMissed(
                     "no replica of "
                             + group

@@ -89,10 +89,8 @@ class RecoveryIT {
                                                     .out()
                                                     .lines()
                                                     .filter(line ->
-                                                            line.startsWith("  ")
-                                                                            && !line.contains(
-                                                                                    "disk-low")
-                                                                    || line.startsWith("note:")))
+                                                            line.matches(
+                                                                    "note:.*| {2}(?!disk-low).*")))
                                     .isEmpty());
             try (Load load = new Load(jedis, "more:", 4)) {
                 load.awaitMore(100);

@@ -5,7 +5,7 @@ import dev.quorate.admin.metrics.Metric.Sample;
 import dev.quorate.node.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /// The metrics from the list of problems. Every node reports those of the whole cluster.
 final class ProblemMetrics {
@@ -36,7 +36,7 @@ final class ProblemMetrics {
                             "Time of the cluster's last good backup, as Unix time; absent without"
                                     + " one.",
                             from ->
-                                    Stream.ofNullable(from.lastBackup())
+                                    Optional.ofNullable(from.lastBackup()).stream()
                                             .map(last -> Sample.of(last.getEpochSecond()))
                                             .toList()));
 

@@ -17,7 +17,8 @@ import io.helidon.webserver.http.ServerResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps this node's [RequestHistory], and serves that of the cluster.
@@ -26,8 +27,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
 
     private final Quorate node;
     private final AdminPeers peers;
-    private final Thread sampler =
-            Thread.ofVirtual().name("quorate-history").unstarted(this::sample);
+    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Fetch fetch;
 
     public HistoryService(Quorate node, AdminPeers peers) {
@@ -40,18 +40,18 @@ public final class HistoryService implements HttpService, AutoCloseable {
         Fetch own = new Fetch(new RequestHistory(nowSeconds(), node.clientDurations()));
         fetch = own;
         node.queries().replace(own);
-        sampler.start();
+        Thread.ofVirtual().name("quorate-history").start(() -> sample(own.history()));
     }
 
-    private void sample() {
-        RequestHistory history = Objects.requireNonNull(fetch).history();
+    private void sample(RequestHistory history) {
         try {
-            while (true) {
-                Thread.sleep(STEP_MILLIS - System.currentTimeMillis() % STEP_MILLIS);
+            while (!closed.await(
+                    STEP_MILLIS - System.currentTimeMillis() % STEP_MILLIS,
+                    TimeUnit.MILLISECONDS)) {
                 history.record(nowSeconds(), node.clientDurations());
             }
         } catch (InterruptedException _) {
-            // closed
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -83,7 +83,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
 
     @Override
     public void close() {
-        sampler.interrupt();
+        closed.countDown();
     }
 
     /// Returns the steps after a time.

@@ -128,24 +128,7 @@ final class GroupProblems {
                                     + " and run `quorate recover`."));
             return;
         }
-        // a node that has not answered may lead, as long as those that have see a leader
-        long leaderless =
-                evidence.reports().stream()
-                                .anyMatch(report ->
-                                        report.millisOf(Symptoms.Kind.LEADERLESS, id.value()) < 0)
-                        ? -1
-                        : evidence.millisOf(Symptoms.Kind.LEADERLESS, id.value());
-        if (leaderless >= ELECTION_MILLIS) {
-            add(
-                    id,
-                    leaderless,
-                    new Finding(
-                            Kind.NO_LEADER,
-                            true,
-                            true,
-                            "no leader is elected, although enough replicas run",
-                            "Check the links and disks of their nodes, and see their logs."));
-        }
+        judgeLeader(id);
         int wanted = Math.max(voters.size(), wanted(metadata, group));
         if (running < wanted) {
             add(
@@ -166,6 +149,27 @@ final class GroupProblems {
                                     ? "Join nodes until there are %d; they get replicas automatically. `quorate why` shows what prevents that."
                                             .formatted(wanted)
                                     : "Start or replace " + Evidence.names(missing) + "."));
+        }
+    }
+
+    private void judgeLeader(GroupId id) {
+        // a node that has not answered may lead, as long as those that have see a leader
+        long leaderless =
+                evidence.reports().stream()
+                                .anyMatch(report ->
+                                        report.millisOf(Symptoms.Kind.LEADERLESS, id.value()) < 0)
+                        ? -1
+                        : evidence.millisOf(Symptoms.Kind.LEADERLESS, id.value());
+        if (leaderless >= ELECTION_MILLIS) {
+            add(
+                    id,
+                    leaderless,
+                    new Finding(
+                            Kind.NO_LEADER,
+                            true,
+                            true,
+                            "no leader is elected, although enough replicas run",
+                            "Check the links and disks of their nodes, and see their logs."));
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The settings of group 0 that describe the cluster's archive of changes.
+/// The settings of group 0 that describe the cluster's backups and its archive of changes.
 public final class ArchiveSettings {
     /// The directory, and in a second line the archive's id; empty while there is no archive.
     public static final String ARCHIVE = "cluster.archive";
@@ -15,6 +15,12 @@ public final class ArchiveSettings {
 
     /// Changes with each recovery, which may have lost archived writes.
     public static final String RECOVERED = "cluster.archive.recovered";
+
+    /// The schedule of backups, in lines: directory, interval, when it was set, how many to keep.
+    public static final String SCHEDULE = "cluster.backup.schedule";
+
+    /// When the last good backup was complete, whichever node wrote it.
+    public static final String LAST_BACKUP = "cluster.backup.last";
 
     private ArchiveSettings() {}
 

@@ -18,8 +18,8 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Factory of the key–value state machines of a node. All of them share one engine.

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -131,7 +132,7 @@ public final class BackupJobs implements AutoCloseable {
         try {
             node.settings()
                     .set(
-                            BackupSchedule.LAST,
+                            ArchiveSettings.LAST_BACKUP,
                             Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         } catch (RejectedException | UnknownException unnoted) {
             LOG.warn("The time of the last backup was not recorded: {}", unnoted.getMessage());
@@ -159,7 +160,7 @@ public final class BackupJobs implements AutoCloseable {
             requireUsable(target);
             BackupTargets.probe(target);
             DirectoryClaim.offer(schedule.claimFile(), schedule.id());
-            node.settings().set(BackupSchedule.SETTING, schedule.setting());
+            node.settings().set(ArchiveSettings.SCHEDULE, schedule.setting());
         });
     }
 
@@ -246,7 +247,7 @@ public final class BackupJobs implements AutoCloseable {
         }
         refusing(() -> {
             if (isScheduled) {
-                node.settings().set(BackupSchedule.SETTING, "");
+                node.settings().set(ArchiveSettings.SCHEDULE, "");
             }
             if (isArchived) {
                 duties.stopArchive();

@@ -12,11 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param since when it was set; also its id
 /// @param keep how many backups remain; 0 for all
 record BackupSchedule(Path directory, Duration interval, Instant since, int keep) {
-    static final String SETTING = "cluster.backup.schedule";
-
-    /// When the last good backup was complete, whichever node wrote it.
-    static final String LAST = "cluster.backup.last";
-
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
     /// Reads the value of the setting; null if there is no valid one.

@@ -83,7 +83,7 @@ final class ClusterDuties implements AutoCloseable {
     }
 
     @Nullable BackupSchedule schedule() {
-        return BackupSchedule.of(node.settings().get(BackupSchedule.SETTING));
+        return BackupSchedule.of(node.settings().get(ArchiveSettings.SCHEDULE));
     }
 
     private ChangeArchive follow(Path target, String id, boolean creates) {

@@ -1,6 +1,7 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
 import io.helidon.webserver.http.HttpRules;
@@ -43,10 +44,10 @@ public final class ClusterBackupsService implements HttpService {
         List<NodeId> members = peers.members();
         Map<NodeId, BackupProgress> jobs = peers.read(members, AdminApi.BACKUPS);
         return new ClusterBackups(
-                line("cluster.backup.last", 0),
-                line("cluster.backup.schedule", 0),
-                line("cluster.backup.schedule", 1),
-                line("cluster.archive", 0),
+                line(ArchiveSettings.LAST_BACKUP, 0),
+                line(ArchiveSettings.SCHEDULE, 0),
+                line(ArchiveSettings.SCHEDULE, 1),
+                line(ArchiveSettings.ARCHIVE, 0),
                 jobs.entrySet().stream()
                         .map(one -> new NodeJob(one.getKey().value(), one.getValue()))
                         .toList(),

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.quorate.node.health.HealthReport;
 import dev.quorate.node.health.HostFacts;
 import dev.quorate.node.health.Problem;
@@ -17,8 +16,8 @@ import java.util.List;
 /// @param nodes those that have answered, by id
 public record ProblemsDocument(
         List<ListedProblem> problems,
-        @JsonProperty("nodesAsked") int nodesAsked,
-        @JsonProperty("nodesAnswered") int nodesAnswered,
+        int nodesAsked,
+        int nodesAnswered,
         List<AnsweringNode> nodes) {
     /// One problem.
     ///

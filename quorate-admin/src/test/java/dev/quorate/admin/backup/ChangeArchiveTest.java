@@ -283,8 +283,8 @@ class ChangeArchiveTest {
                     .until(() -> jobs.progress().sentence().contains("Older backups deleted: 1"));
             jobs.stopArchive(backups);
             assertThat(ended(jobs).state()).isEqualTo("done");
-            assertThat(node.settings().get(BackupSchedule.LAST)).isNotEmpty();
-            assertThat(node.settings().get(BackupSchedule.SETTING)).isEmpty();
+            assertThat(node.settings().get(ArchiveSettings.LAST_BACKUP)).isNotEmpty();
+            assertThat(node.settings().get(ArchiveSettings.SCHEDULE)).isEmpty();
         }
         assertThat(BackupDirectory.in(backups)).hasSize(2);
         assertThat(BackupReport.of(backups, new RestorePoint.LastBackup()).problems()).isEmpty();

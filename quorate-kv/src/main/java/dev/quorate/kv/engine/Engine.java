@@ -1,8 +1,8 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
-import java.util.OptionalLong;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Sorted key–value store of bytes, shared by all groups of a node.
 ///

@@ -1,7 +1,5 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.state.DumpedValue;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
@@ -9,6 +7,7 @@ import dev.quorate.kv.rdb.RedisPayloads;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.kv.state.DumpedValue;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.VShardSet;
@@ -13,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The problems of backups, restores and the archive. Pure.
 public final class BackupProblems {
-    private static final String ARCHIVE = "cluster.archive";
-    private static final String LAST = "cluster.backup.last";
-    private static final String SCHEDULE = "cluster.backup.schedule";
     private static final long LAG_SECONDS_MAX = 300;
     private static final Duration GRACE_MIN = Duration.ofMinutes(1);
 
@@ -24,7 +22,7 @@ public final class BackupProblems {
     /// The time of the last good backup according to the cluster's settings; null if there is none.
     public static @Nullable Instant lastBackup(Map<String, String> settings) {
         try {
-            return settings.containsKey(LAST) ? Instant.parse(settings.get(LAST)) : null;
+            return Instant.parse(settings.getOrDefault(ArchiveSettings.LAST_BACKUP, ""));
         } catch (DateTimeException _) {
             return null;
         }
@@ -72,7 +70,10 @@ public final class BackupProblems {
             }
         }
         addSchedule(
-                settings.getOrDefault(SCHEDULE, "").lines().toList(), last, evidence.now(), all);
+                settings.getOrDefault(ArchiveSettings.SCHEDULE, "").lines().toList(),
+                last,
+                evidence.now(),
+                all);
         return all;
     }
 
@@ -103,7 +104,7 @@ public final class BackupProblems {
         String directory =
                 evidence.metadata()
                         .settings()
-                        .getOrDefault(ARCHIVE, "")
+                        .getOrDefault(ArchiveSettings.ARCHIVE, "")
                         .lines()
                         .findFirst()
                         .orElse("");
@@ -155,7 +156,7 @@ public final class BackupProblems {
             all.add(
                     Kind.BACKUP_OVERDUE.critical(
                             "cluster",
-                            "The setting " + SCHEDULE + " is invalid.",
+                            "The setting " + ArchiveSettings.SCHEDULE + " is invalid.",
                             "Set the schedule again with `quorate backup`."));
         }
     }

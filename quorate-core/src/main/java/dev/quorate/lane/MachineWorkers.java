@@ -3,7 +3,6 @@ package dev.quorate.lane;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.types.GroupId;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// Creates the workers of a node's state machines, one per group, and holds what they share.
 /// Thread-safe.
@@ -15,7 +14,7 @@ public final class MachineWorkers {
     final Completions completions;
     final LaneLog log;
     final ScanPace pace = new ScanPace();
-    final AtomicInteger waitingQueries = new AtomicInteger();
+    final WaitingQueries waitingQueries = new WaitingQueries();
     volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
     private final long flushEveryNanos;
     private final long firstFlushNanos;

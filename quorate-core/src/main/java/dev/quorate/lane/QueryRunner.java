@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// applied commands, at most once a millisecond, so that many waiting queries do not slow down
 /// writes.
 final class QueryRunner {
-    /// Maximum number of waiting queries of a lane.
-    static final int WAITING_MAX = 200_000;
 
     private static final long REPEAT_NANOS = 1_000_000;
 
@@ -53,12 +51,11 @@ final class QueryRunner {
     /// Answers a query from an open machine, now or later.
     void run(Query query, OpenMachine open, long wallMicros) {
         if (!answer(query, open, wallMicros, /* isRepeated= */ false)) {
-            if (node.waitingQueries.get() >= WAITING_MAX) {
+            if (!node.waitingQueries.admit()) {
                 refuse(query, Code.OVERLOADED, "too many queries wait for a change");
                 return;
             }
             waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);
-            node.waitingQueries.incrementAndGet();
         }
     }
 
@@ -117,7 +114,7 @@ final class QueryRunner {
         }
         if (!stillWaiting.isEmpty()) {
             waiting.put(group, stillWaiting);
-            node.waitingQueries.addAndGet(stillWaiting.size());
+            node.waitingQueries.add(stillWaiting.size());
         }
     }
 
@@ -130,14 +127,14 @@ final class QueryRunner {
                             .toList();
             if (!inTime.isEmpty()) {
                 waiting.put(group, new ArrayList<>(inTime));
-                node.waitingQueries.addAndGet(inTime.size());
+                node.waitingQueries.add(inTime.size());
             }
         }
     }
 
     private List<Query> remove(GroupId group) {
         List<Query> queries = waiting.remove(group);
-        node.waitingQueries.addAndGet(queries == null ? 0 : -queries.size());
+        node.waitingQueries.add(queries == null ? 0 : -queries.size());
         return queries == null ? List.of() : queries;
     }
 

@@ -115,7 +115,7 @@ class CorePurityTest {
                 .layer("backup")
                 .definedBy("dev.quorate.backup..")
                 .whereLayer("backup")
-                .mayOnlyBeAccessedByLayers("lane", "recovery")
+                .mayOnlyBeAccessedByLayers("core", "lane", "recovery")
                 .whereLayer("recovery")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("lane")

@@ -499,6 +499,11 @@ public final class Simulation {
         return SimClock.trueMicros(world.nowNanos());
     }
 
+    /// Number of messages that the nodes have sent.
+    public long messagesSent() {
+        return network.sent();
+    }
+
     /// Number of snapshots that replicas have installed.
     public long snapshotsInstalled() {
         return invariants.snapshotsInstalled();

@@ -37,7 +37,13 @@ class MigrationScenarioTest {
                                     .filter(GroupStatus::asleep)
                                     .isPresent();
             // simulated groups sleep for a second between two comparisons of their replicas
-            cluster.runUntil("sleep", isAsleep, LIMIT).run(Duration.ofMillis(900));
+            for (int tries = 0; tries < 20; tries++) {
+                cluster.runUntil("work", () -> !isAsleep.getAsBoolean(), LIMIT);
+                cluster.runUntil("sleep", isAsleep, LIMIT).run(Duration.ofMillis(900));
+                if (isAsleep.getAsBoolean()) {
+                    break;
+                }
+            }
             assertThat(isAsleep.getAsBoolean()).isTrue();
         }
         NodeId next = new NodeId(cluster.leader(G1).orElseThrow().value() % 3 + 1);

@@ -32,11 +32,6 @@ final class SimLane<T> {
         this.dies = dies;
     }
 
-    /// Lets the worker plan its first call.
-    void start() {
-        callWhenDue(worker.process(node.now(), underWay));
-    }
-
     void submit(T work) {
         queue.add(work);
     }

@@ -74,6 +74,7 @@ public final class SimNetwork {
     private final int[][] reported;
     private final boolean[][] checking;
     private final Map<GroupId, NodeId> mutedReplicas = new TreeMap<>();
+    private long sent;
 
     /// @param nodes maximum number of nodes
     public SimNetwork(World world, int nodes) {
@@ -97,8 +98,14 @@ public final class SimNetwork {
         admissions.add(new PeerAdmission(world, endpoints, endpoints.size() - 1));
     }
 
+    /// Number of messages that the nodes have sent.
+    public long sent() {
+        return sent;
+    }
+
     /// Sends a message, which leaves at once or at [#sendOutgoing].
     void send(NodeId from, NodeId to, PeerMessage message) {
+        sent++;
         Faults faults = world.faults;
         if (message instanceof PeerMessage.Forward forward
                 && reported[slot(from)][slot(to)] == DOWN) {

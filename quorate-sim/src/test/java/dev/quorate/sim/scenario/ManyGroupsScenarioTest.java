@@ -81,13 +81,13 @@ class ManyGroupsScenarioTest {
 
     @Test
     void trafficDoesNotDependOnTheNumberOfIdleGroups() {
-        assertThat(idleEvents(100)).isCloseTo(idleEvents(10), withinPercentage(5));
+        assertThat(idleMessages(100)).isPositive().isCloseTo(idleMessages(10), withinPercentage(5));
     }
 
-    private static long idleEvents(int groups) {
+    private static long idleMessages(int groups) {
         Simulation sim = ScenarioSetup.founded(1, SimConfig.ordinary(3, groups)).run(IDLE);
-        long start = sim.report().events();
-        return sim.run(SECOND.multipliedBy(5)).report().events() - start;
+        long start = sim.messagesSent();
+        return sim.run(SECOND.multipliedBy(5)).messagesSent() - start;
     }
 
     private static void expectLeadersAfter(boolean mayLead, BiConsumer<Simulation, NodeId> fault) {

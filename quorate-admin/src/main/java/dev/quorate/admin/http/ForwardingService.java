@@ -5,6 +5,7 @@ import dev.quorate.admin.http.InMemoryHttp.HttpCall;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import io.helidon.http.HeaderNames;
@@ -30,7 +31,6 @@ public final class ForwardingService implements HttpService {
     /// The header with the id of the node that has answered in place of the asked one.
     static final String ANSWERED_BY = "X-Quorate-Node";
 
-    private static final Pattern NODE = Pattern.compile("[nN]?([1-9]\\d{0,17})");
     private static final Pattern GROUP = Pattern.compile("/v1/groups/[gG]?(\\d{1,18})/.*");
     private static final Duration READ_DEADLINE = Duration.ofSeconds(8);
     private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
@@ -188,8 +188,12 @@ public final class ForwardingService implements HttpService {
     }
 
     private static @Nullable NodeId nodeIn(ServerRequest request, String parameter) {
-        Matcher id = NODE.matcher(request.query().first(parameter).orElse(""));
-        return id.matches() ? new NodeId(Long.parseLong(id.group(1))) : null;
+        String id = request.query().first(parameter).orElse("");
+        try {
+            return id.isEmpty() ? null : new NodeId(IdText.NODE.parse(id));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
     }
 
     /// Sends a document, if there is one.

@@ -128,7 +128,7 @@ public final class Main implements Runnable {
                         .toList();
         CommandLine line = new CommandLine(new Main());
         (asked.isEmpty() ? COMMANDS : asked).forEach(line::addSubcommand);
-        line.registerConverter(Duration.class, Settings::parseDuration);
+        line.registerConverter(Duration.class, Main::duration);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExecutionExceptionHandler(Main::explain);
@@ -192,5 +192,13 @@ public final class Main implements Runnable {
                 spec.commandLine(),
                 "Missing command, for example: %s dev"
                         .formatted(spec.name().toLowerCase(Locale.ROOT)));
+    }
+
+    private static Duration duration(String text) {
+        try {
+            return Settings.parseDuration(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandLine.TypeConversionException(invalid.getMessage());
+        }
     }
 }

@@ -84,6 +84,26 @@ public final class ArchivedMoments {
         return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     }
 
+    /// The moment that a user means. Names and printed times of backups have whole seconds: such a
+    /// time just before a span means its start.
+    static Instant meantBy(Path directory, Instant typed) throws IOException {
+        boolean isOfBackup = false;
+        for (BackupDirectory backup : BackupDirectory.required(directory)) {
+            BackupDirectory.Content content = backup.describedIfIntact();
+            isOfBackup |= content != null && content.time().equals(typed);
+        }
+        if (isOfBackup) {
+            for (Span span : in(directory)) {
+                if (!span.to().isBefore(typed)) {
+                    return span.from().isBefore(typed.plusSeconds(1))
+                            ? max(span.from(), typed)
+                            : typed;
+                }
+            }
+        }
+        return typed;
+    }
+
     /// The latest backup from which the state of a moment can be restored.
     ///
     /// @throws BackupFailed if there is none; names the moments that can be chosen

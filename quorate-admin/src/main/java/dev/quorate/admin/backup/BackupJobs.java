@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -242,8 +243,11 @@ public final class BackupJobs implements AutoCloseable {
                     node.version() < ClusterVersion.V4
                             ? "This node does not archive changes in %s: name the node that does, with --admin."
                                     .formatted(target)
-                            : "The cluster does not archive changes in %s, and has no schedule of backups there."
-                                    .formatted(target));
+                            : "The cluster does not archive changes in %s, and has no schedule of backups there. Its archive: %s. Its schedule: %s."
+                                    .formatted(
+                                            target,
+                                            Objects.toString(duties.archiveDirectory(), "none"),
+                                            schedule == null ? "none" : schedule.directory()));
         }
         refusing(() -> {
             if (isScheduled) {

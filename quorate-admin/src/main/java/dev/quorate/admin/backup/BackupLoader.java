@@ -65,7 +65,8 @@ final class BackupLoader {
     ///
     /// @param directory with backups and archived changes
     /// @return a sentence with the result
-    String load(Path directory, Instant moment) throws IOException {
+    String load(Path directory, Instant typed) throws IOException {
+        Instant moment = ArchivedMoments.meantBy(directory, typed);
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
         BackupDirectory.Content content = source.verified();

@@ -9,6 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /// Explains failures of the file system.
@@ -30,7 +31,7 @@ public final class FileErrors {
     private static String cause(FileSystemException failure) {
         return switch (failure) {
             case AccessDeniedException _ ->
-                    "cannot be used: permission denied%s; this command runs as %s"
+                    "cannot be used: permission denied%s; the process runs as %s"
                             .formatted(
                                     owner(Path.of(failure.getFile())),
                                     System.getProperty("user.name"));
@@ -41,11 +42,15 @@ public final class FileErrors {
         };
     }
 
-    /// The owner of a file, or of the nearest directory above it that is readable.
+    /// The owner and mode of a file, or of the nearest directory above it that is readable.
     private static String owner(Path file) {
         for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
             try {
-                return ", " + at + " belongs to " + Files.getOwner(at).getName();
+                return ", %s belongs to %s with the mode %s"
+                        .formatted(
+                                at,
+                                Files.getOwner(at).getName(),
+                                PosixFilePermissions.toString(Files.getPosixFilePermissions(at)));
             } catch (IOException | UnsupportedOperationException hidden) {
                 // the directory above may be readable
             }

@@ -10,6 +10,7 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import dev.quorate.admin.files.FileErrors;
 import java.io.IOException;
 
 /// Handles requests that change the cluster. They are answered with JSON.
@@ -42,7 +43,11 @@ record ChangeHandler(Change change) implements Handler {
                     Status.GATEWAY_TIMEOUT_504,
                     new Problem("The result is unknown: " + e.getMessage()));
         } catch (IOException | IllegalArgumentException e) {
-            send(response, Status.BAD_REQUEST_400, new Problem(String.valueOf(e.getMessage())));
+            String sentence = FileErrors.sentence(e);
+            send(
+                    response,
+                    Status.BAD_REQUEST_400,
+                    new Problem(sentence != null ? sentence : String.valueOf(e.getMessage())));
         }
     }
 

@@ -123,6 +123,10 @@ class ChangeArchiveTest {
             ArchivedMoments.backupFor(backups, span.from());
             ArchivedMoments.backupFor(backups, span.to());
         }
+        // as in the name of the first backup
+        Instant named = spans.getFirst().from().truncatedTo(ChronoUnit.SECONDS);
+        assertThat(ArchivedMoments.meantBy(backups, named)).isEqualTo(spans.getFirst().from());
+        assertThat(BackupReport.of(backups, new RestorePoint.At(named)).problems()).isEmpty();
     }
 
     @Test

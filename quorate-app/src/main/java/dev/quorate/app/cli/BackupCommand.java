@@ -42,7 +42,10 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Mixin private AdminOptions options = new AdminOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", arity = "0..1", description = "A directory for backups.")
+    @Parameters(
+            paramLabel = "DIRECTORY",
+            arity = "0..1",
+            description = "A directory for backups. Only --cancel needs none.")
     private Path target = Path.of("");
 
     @Option(names = "--cancel", description = "Ends the backup that any node is writing.")

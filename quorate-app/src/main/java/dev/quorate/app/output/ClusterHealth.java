@@ -135,7 +135,9 @@ public record ClusterHealth(
         if (!unchecked.isEmpty()) {
             text.append("note: disks, certificates and builds of these nodes were not checked: ")
                     .append(unchecked)
-                    .append(". Before cluster version 4, name all nodes with --admin.\n");
+                    .append(
+                            ". They did not answer, or the cluster version is below 4 and --admin"
+                                    + " does not name them.\n");
         }
         return text.toString();
     }

@@ -33,7 +33,7 @@ final class NodeProblems {
                                         id,
                                         "Node %d is down, or %s cannot reach it."
                                                 .formatted(id.value(), evidence.own().id()),
-                                        "Start it, or repair its network. If it will not return, run `quorate nodes remove %d` and join a new node."
+                                        "Start it, or repair its network. If it will not return and all groups have a quorum, run `quorate nodes remove %d` and join a new node."
                                                 .formatted(id.value()))
                                 .begunAt(evidence.since(Symptoms.Kind.UNREACHABLE, id.value())));
             } else if (!evidence.hasAnswered(id)

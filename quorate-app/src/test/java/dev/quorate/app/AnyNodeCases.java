@@ -15,6 +15,7 @@ import dev.quorate.admin.http.GroupsDocument;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -148,8 +149,12 @@ final class AnyNodeCases {
                 });
     }
 
-    private void verifyCancel(Path scratch) {
+    private void verifyCancel(Path scratch) throws IOException {
         BackupTarget target = new BackupTarget(scratch.resolve("backups").toString());
+        Path file = Files.createFile(scratch.resolve("file"));
+        BackupTarget onAFile = new BackupTarget(file.toString(), null, "1h");
+        assertThatThrownBy(() -> client.call(entry, AdminApi.BACKUP_TAKE, onAFile))
+                .hasMessageContaining(file + " exists and is not a directory");
         // a backup may end before the request arrives
         await("another node's backup is cancelled")
                 .atMost(Clusters.READY)

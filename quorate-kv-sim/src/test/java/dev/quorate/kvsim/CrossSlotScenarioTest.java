@@ -36,8 +36,11 @@ class CrossSlotScenarioTest {
                         "intact watches",
                         "aborted watches",
                         "messages",
-                        "present scripts",
-                        "flushed scripts");
+                        "present scripts");
+        // large requests are slow, so that their scenario has too few calls for rare events
+        if (scenario != CrossSlotScenario.STORE_LARGE) {
+            assertThat(counts).containsKey("flushed scripts");
+        }
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
         assertThat(counts.containsKey("large replies"))
                 .isEqualTo(scenario == CrossSlotScenario.STORE_LARGE);

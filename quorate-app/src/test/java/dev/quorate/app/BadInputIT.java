@@ -113,7 +113,7 @@ class BadInputIT {
 
     @Test
     void valuesAboveTheLimitAreRefused() throws IOException {
-        int length = 3 << 20;
+        int length = 17 << 20;
         String start = "*3\r\n$3\r\nSET\r\n$4\r\nhuge\r\n$" + length + "\r\n";
         byte[] request = (start + "v".repeat(length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         for (ReadyFile.Node node : dev.ready().nodes()) {

@@ -30,8 +30,8 @@ final class CommandMix {
                             "get @s;get @n"),
                     new Family(
                             "rpush @l V;rpush @l V V V;lpush @l V;lset @l I V;lset @l I V;lpop"
-                                    + " @l;ltrim @l I -1;rpoplpush @l @m;rpop @m;rename @l @m;pexpire"
-                                    + " @m T",
+                                + " @l;ltrim @l I -1;rpoplpush @l @m;rpop @m;rename @l @m;pexpire"
+                                + " @m T",
                             "lindex @l I;lindex @l I;lindex @m I;lrange @l 0 -1;llen @l"),
                     new Family("lset @l I V;lset @l I V;lset @l I V;rpush @l V", "lindex @l I"),
                     new Family(

@@ -152,7 +152,7 @@ public final class BackupDirectory {
         if (latest != null && !latest.getKey().equals(cluster.toString())) {
             throw new BackupFailed(
                     ("%s has backups of another cluster, %s; this one is %s. Name a new directory,"
-                                    + " or move these backups away. A restored cluster is a new cluster, too.")
+                         + " or move these backups away. A restored cluster is a new cluster, too.")
                             .formatted(directory, latest.getKey(), cluster));
         }
     }

@@ -16,8 +16,8 @@ public record BackupReport(
         List<BackupDirectory.Content> intact, List<String> lines, List<String> problems) {
     static final String NO_USERS =
             "Warning: an earlier release wrote this backup, without users and passwords. Unless the"
-                    + " new cluster has its own, every client can read the keys: create them with ACL"
-                    + " SETUSER and `quorate user add`.";
+                + " new cluster has its own, every client can read the keys: create them with ACL"
+                + " SETUSER and `quorate user add`.";
 
     /// Reads all files, and continues after a problem.
     ///

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.SecurityDocument.Problem;
 import dev.quorate.node.MembershipRefused;
 import dev.quorate.node.RejectedException;
@@ -10,7 +11,6 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-import dev.quorate.admin.files.FileErrors;
 import java.io.IOException;
 
 /// Handles requests that change the cluster. They are answered with JSON.

@@ -21,9 +21,9 @@ import picocli.CommandLine.Mixin;
         name = "health",
         description = {
             "Lists the problems of the whole cluster with their remedies: nodes that are down,"
-                    + " groups that lack replicas or a quorum, stuck moves and restores, replicas that"
-                    + " differ, transactions in doubt, disks, certificates, backups, and security"
-                    + " settings that differ. One node is enough.",
+                + " groups that lack replicas or a quorum, stuck moves and restores, replicas that"
+                + " differ, transactions in doubt, disks, certificates, backups, and security"
+                + " settings that differ. One node is enough.",
             "Exit code 0 if there is none, 3 if there are problems.",
         })
 public final class HealthCommand implements Callable<Integer> {

@@ -60,8 +60,8 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = {
                 "Output of `quorate cert request` from a node's machine; once for each --node, in"
-                        + " the same order, so that no key leaves its machine. Without it, the keys are"
-                        + " created here and must be copied with their directories.",
+                    + " the same order, so that no key leaves its machine. Without it, the keys are"
+                    + " created here and must be copied with their directories.",
             })
     private List<Path> requests = List.of();
 

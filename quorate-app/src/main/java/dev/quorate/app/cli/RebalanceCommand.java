@@ -58,8 +58,8 @@ public final class RebalanceCommand implements Callable<Integer> {
                 leader == null
                         ? "Group 0 has no leader, so no node knows the load. Try again later."
                         : ("The load is not known yet: node %d, the leader of group 0, has it a few"
-                                        + " seconds after its election. Before cluster version 4, name that"
-                                        + " node in --admin.")
+                               + " seconds after its election. Before cluster version 4, name that"
+                               + " node in --admin.")
                                 .formatted(leader));
     }
 

@@ -62,8 +62,8 @@ public final class RestoreCommand implements Callable<Integer> {
             converter = PointConverter.class,
             description =
                     "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z"
-                            + " or -10m. Without a zone: in that of this machine. `latest` takes all"
-                            + " archived changes.")
+                        + " or -10m. Without a zone: in that of this machine. `latest` takes all"
+                        + " archived changes.")
     private RestorePoint point = new RestorePoint.LastBackup();
 
     /// Reads a time, or `latest`.

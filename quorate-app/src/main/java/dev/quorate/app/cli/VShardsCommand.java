@@ -74,7 +74,7 @@ public final class VShardsCommand implements Callable<Integer> {
         if (busiest != null && vshards.loads() == null) {
             throw new CommandFailure(
                     "The load is not known yet: the leader of group 0 has it a few seconds after"
-                            + " its election. Before cluster version 4, name that node in --admin.");
+                        + " its election. Before cluster version 4, name that node in --admin.");
         }
         GroupsDocument groups =
                 options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));

@@ -320,8 +320,8 @@ public final class QueuedTransaction {
                 };
         return new Reply.Failure(
                 "NOPERM ACLs rules changed between the moment the transaction was accumulated and"
-                        + " the EXEC call. This command is no longer allowed for the following reason:"
-                        + " no permission to "
+                    + " the EXEC call. This command is no longer allowed for the following reason:"
+                    + " no permission to "
                         + action);
     }
 

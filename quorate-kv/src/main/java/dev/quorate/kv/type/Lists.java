@@ -628,8 +628,8 @@ public final class Lists {
                     if (rank == 0) {
                         throw new RefusedWrite(
                                 "ERR RANK can't be zero: use 1 to start from the first match, 2"
-                                        + " from the second ... or use negative to start from the end"
-                                        + " of the list");
+                                    + " from the second ... or use negative to start from the end"
+                                    + " of the list");
                     }
                 }
                 case "count" -> count = words.atLeast(0, "ERR COUNT can't be negative");

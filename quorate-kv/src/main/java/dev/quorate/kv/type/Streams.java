@@ -51,7 +51,7 @@ public final class Streams {
                             .doc("5.0.0", "O(1)", "Adds an entry to a stream.")
                             .differs(
                                     "`*` is the time of the log entry. The fields and values of an"
-                                            + " entry may have 16 MiB together. Trims as XTRIM does.")
+                                        + " entry may have 16 MiB together. Trims as XTRIM does.")
                             .runs(Streams::add),
                     STREAM.write("xautoclaim", -6, FAST)
                             .key(1)

@@ -27,10 +27,10 @@ public final class QuicProtocol implements LinkProtocol {
         } catch (UnsatisfiedLinkError e) {
             throw new IllegalStateException(
                     "QUIC is not available: the native library for this system and processor is"
-                            + " missing from the class path, or the JVM lacks --enable-native-access."
-                            + " There is none for musl, and only for x86-64 and ARM64: on other systems"
-                            + " set links.transport=tcp and enrol.listen, on all nodes. On the module"
-                            + " path, add --add-modules ALL-MODULE-PATH ("
+                        + " missing from the class path, or the JVM lacks --enable-native-access."
+                        + " There is none for musl, and only for x86-64 and ARM64: on other systems"
+                        + " set links.transport=tcp and enrol.listen, on all nodes. On the module"
+                        + " path, add --add-modules ALL-MODULE-PATH ("
                             + e.getMessage()
                             + ")",
                     e);

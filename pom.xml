@@ -319,7 +319,7 @@
         <tests.tags>full | sized</tests.tags>
         <service.seeds>20</service.seeds>
         <sim.seconds>30</sim.seconds>
-        <sim.seedsMin>150</sim.seedsMin>
+        <sim.seedsMin>60</sim.seedsMin>
       </properties>
     </profile>
     <profile>

@@ -91,6 +91,15 @@ public record ClusterView(
         return null;
     }
 
+    /// The other nodes, except those that are [Reach#DEAD] or have [Reach#LEFT].
+    public List<NodeId> otherLiveNodes() {
+        return nodes.stream()
+                .filter(node -> node.reach() != Reach.DEAD && node.reach() != Reach.LEFT)
+                .map(Node::id)
+                .filter(id -> !id.equals(self))
+                .toList();
+    }
+
     /// Whether this node knows a leader for every group.
     public boolean ready() {
         return !groupOfVShard.isEmpty()

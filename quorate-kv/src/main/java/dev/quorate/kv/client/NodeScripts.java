@@ -3,7 +3,6 @@ package dev.quorate.kv.client;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.node.Cluster;
-import dev.quorate.node.ClusterView;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.Budget;
@@ -74,15 +73,7 @@ public final class NodeScripts {
     /// a second has none. Blocks.
     public void fetch(List<String> names) {
         Queries queries = cluster.queries();
-        ClusterView view = cluster.view();
-        List<NodeId> others =
-                view.nodes().stream()
-                        .filter(node ->
-                                !node.id().equals(view.self())
-                                        && node.reach() != ClusterView.Reach.DEAD
-                                        && node.reach() != ClusterView.Reach.LEFT)
-                        .map(ClusterView.Node::id)
-                        .toList();
+        List<NodeId> others = cluster.view().otherLiveNodes();
         if (queries == null || others.isEmpty()) {
             return;
         }

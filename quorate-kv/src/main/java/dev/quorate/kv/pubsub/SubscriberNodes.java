@@ -1,7 +1,6 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.node.Cluster;
-import dev.quorate.node.ClusterView;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.Budget;
@@ -155,15 +154,7 @@ public final class SubscriberNodes {
 
     private <Q, P> List<P> ask(Local<Q, P> operation, Q request) {
         List<P> answers = new ArrayList<>(List.of(operation.body().apply(request)));
-        ClusterView view = cluster.view();
-        List<NodeId> others =
-                view.nodes().stream()
-                        .filter(node ->
-                                !node.id().equals(view.self())
-                                        && node.reach() != ClusterView.Reach.DEAD
-                                        && node.reach() != ClusterView.Reach.LEFT)
-                        .map(ClusterView.Node::id)
-                        .toList();
+        List<NodeId> others = cluster.view().otherLiveNodes();
         Queries queries = cluster.queries();
         if (queries != null && !others.isEmpty() && cluster.version() >= ClusterVersion.V4) {
             try {

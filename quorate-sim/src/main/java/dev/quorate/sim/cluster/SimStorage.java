@@ -24,7 +24,6 @@ import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// snapshots, the founding ticket and a list of the hosted replicas.
 public final class SimStorage {
     private static final int ENTRY_BYTES_MAX = 100 << 10;
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
     /// Number of starts after which a node that has lost data silently is given up.
     public static final int DELAYED_STARTS_MAX = 20;
@@ -163,7 +161,7 @@ public final class SimStorage {
     public Opened open() {
         JournalOptions options =
                 JournalOptions.of(ticket.cluster(), id)
-                        .withSegments(world.config.shell().segmentBytes(), ENTRY_BYTES_MAX)
+                        .withSegments(world.config.shell().segmentBytes(), entryBytesMax())
                         .withBudgetBytes(16L * world.config.shell().segmentBytes());
         Journal journal = Journal.open(disk.disk(), options);
         open = journal;
@@ -179,6 +177,11 @@ public final class SimStorage {
             found = found(journal, mine.get());
         }
         return new Opened(journal, found, journal.gone());
+    }
+
+    /// Small, so that segments can be small, but with room for the founding of a large cluster.
+    private int entryBytesMax() {
+        return Math.max(ENTRY_BYTES_MAX, ticket.batchBytes() + 1024);
     }
 
     private List<StoredReplica> found(Journal journal, ReplicaRecord mine) {
@@ -221,7 +224,7 @@ public final class SimStorage {
                 new NodeCore(
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
         // runs of applications are shorter
-        core.compareStatesEvery(CHECK_INTERVAL.dividedBy(world.application == null ? 1 : 3));
+        core.compareStatesEvery(world.checkInterval.dividedBy(world.application == null ? 1 : 3));
         if (world.application != null) {
             world.application.configure(core);
         }

@@ -2,6 +2,7 @@ package dev.quorate.sim.cluster;
 
 import dev.quorate.core.ReplicaRecord;
 import dev.quorate.metadata.Founding;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.WireRange;
@@ -21,10 +22,15 @@ import java.util.stream.LongStream;
 /// The ticket on every founder's disk, which allows it to found the cluster once (rule R22).
 ///
 /// @param batch entry that founds the cluster
+/// @param batchBytes size of that entry
 /// @param metadataMembers members of group 0
 /// @param founders number of founders, with ids from 1
 public record SimTicket(
-        ClusterId cluster, MetadataEntry batch, List<Member> metadataMembers, int founders) {
+        ClusterId cluster,
+        MetadataEntry batch,
+        int batchBytes,
+        List<Member> metadataMembers,
+        int founders) {
     /// Creates the ticket that all founders of a simulated cluster share.
     public static SimTicket of(World world) {
         SimConfig config = world.config;
@@ -39,9 +45,11 @@ public record SimTicket(
                                                 world.application == null ? "" : "node:" + id)
                                         .withWire(versions))
                         .toList();
+        MetadataEntry batch = Founding.batch(cluster, nodes, config.groups(), config.replicas());
         return new SimTicket(
                 cluster,
-                Founding.batch(cluster, nodes, config.groups(), config.replicas()),
+                batch,
+                MetadataCodec.encode(batch).length(),
                 Founding.metadataMembers(nodes, config.replicas()),
                 config.nodes());
     }

@@ -10,6 +10,7 @@ import dev.quorate.sim.Violation.LivenessViolation;
 import dev.quorate.sim.Violation.SafetyViolation;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -45,6 +46,9 @@ public final class World {
 
     /// Placement settings of nodes, from their next start on.
     public PlacementConfig placement = PlacementConfig.DEFAULT;
+
+    /// Interval at which nodes compare the states of replicas, from their next start on.
+    public Duration checkInterval = Duration.ofSeconds(3);
 
     /// Nodes that have lost durable data, or may have.
     private final TreeSet<NodeId> nodesWithLoss = new TreeSet<>();

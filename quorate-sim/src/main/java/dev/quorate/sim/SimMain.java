@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /// The command `quorate sim`: runs scenarios with one seed after the other, by default until one
-/// fails.
+/// fails. `quorate sim messages` is [MessagesCommand].
 public final class SimMain {
     private static final long PROGRESS_NANOS = 60_000_000_000L;
     private static final int SHRINK_TRIES_MAX = 2_000;
@@ -55,6 +55,9 @@ public final class SimMain {
 
     private static int run(
             String[] arguments, PrintWriter out, List<? extends ApplicationScenario> further) {
+        if (arguments.length > 0 && arguments[0].equals(MessagesCommand.NAME)) {
+            return MessagesCommand.run(List.of(arguments).subList(1, arguments.length), out);
+        }
         List<NamedRun> known =
                 Stream.concat(
                                 Stream.of(Scenario.values()).map(NamedRun::of),

@@ -35,9 +35,9 @@ record SimRequest(
     }
 
     static final String USAGE =
-            "usage: quorate sim --scenario NAME|all [--seed S] [--seeds N] [--for 30m]"
-                    + " [--with groups=1,clients=2,faults=crash+cut,storm=500]"
-                    + " [--shrink] [--keep-going] [--trace FILE]";
+            "usage: quorate sim --scenario NAME|all [--seed S] [--seeds N] [--for 30m] [--with"
+                    + " groups=1,clients=2,faults=crash+cut,storm=500] [--shrink] [--keep-going]"
+                    + " [--trace FILE]; or: quorate sim messages [--nodes 9,40,160]";
 
     /// @param freshSeed first seed if the arguments contain none
     /// @throws IllegalArgumentException with a message for the user, if the arguments are invalid
@@ -114,7 +114,7 @@ record SimRequest(
         return known.get(labels.indexOf(label));
     }
 
-    private static long seed(String text) {
+    static long seed(String text) {
         try {
             return text.startsWith("0x")
                     ? Long.parseUnsignedLong(text, 2, text.length(), 16)

@@ -59,6 +59,28 @@ class SimMainTest {
         assertThat(output.toString()).contains("--seed lacks a value");
     }
 
+    @Test
+    void messagesAreCountedByType() {
+        assertThat(run("messages", "--nodes", "3", "--writes", "5", "--seconds", "1")).isZero();
+        // two followers get ten heartbeats of 70 bytes
+        assertThat(output.toString())
+                .contains("| idle | 3 nodes, median | 3 nodes, busiest (leads group 0) |")
+                .contains("| heartbeat, group 0 | 0 | 20 / 1,400 |")
+                .contains("| 5 writes/s per node |");
+    }
+
+    @Test
+    void messagesOfAnImpossibleClusterAreNotCounted() {
+        assertThat(run("messages", "--nodes", "9,161")).isEqualTo(2);
+        assertThat(run("messages", "--groups", "7")).isEqualTo(2);
+        assertThat(run("messages", "--writes", "many")).isEqualTo(2);
+        assertThat(output.toString())
+                .contains("--nodes takes numbers from 3 to 160, not '161'")
+                .contains("more groups than the 1024 vShards")
+                .contains("not 'many'")
+                .doesNotContain("simulating");
+    }
+
     private int run(String... arguments) {
         return SimMain.run(arguments, new PrintWriter(output, true));
     }

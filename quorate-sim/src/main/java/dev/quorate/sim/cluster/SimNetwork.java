@@ -76,6 +76,9 @@ public final class SimNetwork {
     private final Map<GroupId, NodeId> mutedReplicas = new TreeMap<>();
     private long sent;
 
+    /// Counts the messages that are sent; null while they are not counted.
+    public @Nullable TrafficMeter meter;
+
     /// @param nodes maximum number of nodes
     public SimNetwork(World world, int nodes) {
         this.world = world;
@@ -106,6 +109,9 @@ public final class SimNetwork {
     /// Sends a message, which leaves at once or at [#sendOutgoing].
     void send(NodeId from, NodeId to, PeerMessage message) {
         sent++;
+        if (meter != null) {
+            meter.count(from, to, message, world.nowNanos());
+        }
         Faults faults = world.faults;
         if (message instanceof PeerMessage.Forward forward
                 && reported[slot(from)][slot(to)] == DOWN) {

@@ -45,6 +45,12 @@ public final class RequestClient implements SimNode.Clients {
         /// The session of a write; null if the write must not be retried after an unknown outcome.
         @Nullable SessionKey session();
 
+        /// The node that gets the first attempt and forwards it to the leader; null for a random
+        /// node, which may also redirect it.
+        default @Nullable NodeId through() {
+            return null;
+        }
+
         /// Reports the result.
         void answered(NodeId by, Outcome.Applied how);
 
@@ -142,7 +148,8 @@ public final class RequestClient implements SimNode.Clients {
     }
 
     private void begin(Request request, boolean mayGiveUp) {
-        NodeId to = random.pick(nodes).id();
+        NodeId through = request.through();
+        NodeId to = through != null ? through : random.pick(nodes).id();
         GroupId group = request.group();
         send(new Attempt(request, mayGiveUp, world.nowNanos(), 0, 1, to, group, false), to);
     }
@@ -194,7 +201,8 @@ public final class RequestClient implements SimNode.Clients {
 
     private NodeInput input(long id, SimNode node, Attempt attempt, long deadlineNanos) {
         Request request = attempt.request;
-        Reach reach = random.chance(0.7) ? Reach.FORWARD : Reach.REDIRECT;
+        Reach reach =
+                request.through() != null || random.chance(0.7) ? Reach.FORWARD : Reach.REDIRECT;
         GroupId group = attempt.group;
         ReadLevel level = request.level();
         if (level != null) {

@@ -6,6 +6,7 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
+import dev.quorate.kv.engine.RocksMemory;
 import dev.quorate.kv.engine.ScratchEngine;
 import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
@@ -37,11 +38,21 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
         this.files = files;
     }
 
-    /// Keeps state in RocksDB, in `directory`, which no other process may use.
+    /// Keeps state in RocksDB, in `directory`, which no other process may use. RocksDB takes 256
+    /// MiB of memory beside the heap.
     ///
     /// @throws dev.quorate.kv.engine.EngineFailure if the store cannot be opened
     public static KvStateMachines rocks(Path directory) {
         return new KvStateMachines(EngineReference.first(RocksEngine.open(directory)), null);
+    }
+
+    /// Like [#rocks(Path)], with this much memory beside the heap for RocksDB's block cache and
+    /// memtables.
+    ///
+    /// @throws IllegalArgumentException if it is less than 16 MiB
+    public static KvStateMachines rocks(Path directory, long memoryBytes) {
+        Engine engine = RocksEngine.open(directory, RocksMemory.of(memoryBytes));
+        return new KvStateMachines(EngineReference.first(engine), null);
     }
 
     /// Keeps state on the heap, and a copy of each group in a file in `directory`. A file is

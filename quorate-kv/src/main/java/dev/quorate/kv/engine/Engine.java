@@ -123,7 +123,7 @@ public interface Engine extends RowSource, AutoCloseable {
         void close();
     }
 
-    /// A numeric property of RocksDB; empty if the engine does not have it now.
+    /// A numeric property of RocksDB or of [WriteStalls]; empty if the engine does not have it now.
     default OptionalLong property(String name) {
         return OptionalLong.empty();
     }

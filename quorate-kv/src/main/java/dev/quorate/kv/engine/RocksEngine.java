@@ -18,18 +18,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
-import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
-import org.rocksdb.Options;
 import org.rocksdb.Priority;
-import org.rocksdb.RateLimiter;
-import org.rocksdb.RateLimiterMode;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -40,6 +31,8 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Engine on RocksDB, one instance per node. RocksDB's write-ahead log is disabled, because the
 /// journal replaces it.
@@ -47,28 +40,16 @@ import org.rocksdb.WriteOptions;
 /// There is one column family and writes are ordered, so memtables reach the disk in write order.
 /// After a crash the store contains a prefix of all writes, whenever RocksDB flushed (rule R3).
 public final class RocksEngine implements Engine {
-    private static final long CACHE_BYTES = 64L << 20;
-    private static final long MEMTABLE_BYTES = 32L << 20;
-    private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
 
-    /// Files are synced in pieces of this size while they are written, because one large sync at
-    /// the end would delay the journal's forces.
-    static final long SYNC_BYTES = 1 << 20;
-
-    /// RocksDB writes files as slowly as the amount of new data allows, at most at this rate: a
-    /// compaction at full speed would occupy a processor for which requests wait.
-    private static final long FILES_BYTES_PER_SECOND_MAX = 512L << 20;
-
-    private static final long FILES_REFILL_MICROS = 10_000;
-    private static final int FILES_FAIRNESS = 10;
+    /// Free space that flushes and compactions need, with small memtables too.
+    private static final long ROOM_BYTES_MIN = 64L << 20;
 
     private static final String LOADS = "loads";
 
     private final Path directory;
-    private final Cache cache;
-    private final BloomFilter bloom;
-    private final RateLimiter limiter;
-    private final Options options;
+    private final RocksOptions options;
+    private final WriteStalls stalls = new WriteStalls(System::nanoTime);
     private final WriteOptions writeOptions;
     private final WriteOptions noWaitOptions;
     private final FlushOptions flushOptions;
@@ -95,51 +76,36 @@ public final class RocksEngine implements Engine {
 
     private volatile long lostUpTo;
 
-    private RocksEngine(Path directory) throws RocksDBException {
+    private RocksEngine(Path directory, RocksMemory memory) throws RocksDBException {
         this.directory = directory;
         this.loads = directory.resolve(LOADS);
-        this.cache = new LRUCache(CACHE_BYTES);
-        this.bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
-        this.limiter =
-                new RateLimiter(
-                        FILES_BYTES_PER_SECOND_MAX,
-                        FILES_REFILL_MICROS,
-                        FILES_FAIRNESS,
-                        RateLimiterMode.WRITES_ONLY,
-                        /* autoTune= */ true);
-        this.options =
-                new Options()
-                        .setCreateIfMissing(true)
-                        .setWriteBufferSize(MEMTABLE_BYTES)
-                        .setMaxWriteBufferNumber(3)
-                        .setMaxOpenFiles(FileDescriptors.now().forStore())
-                        .setBytesPerSync(SYNC_BYTES)
-                        .setStrictBytesPerSync(true)
-                        .setRateLimiter(limiter)
-                        .setKeepLogFileNum(2)
-                        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                        .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                        .setTableFormatConfig(
-                                new BlockBasedTableConfig()
-                                        .setBlockCache(cache)
-                                        .setFilterPolicy(bloom));
+        this.options = new RocksOptions(memory, Runtime.getRuntime().availableProcessors());
         this.writeOptions = new WriteOptions().setDisableWAL(true);
         this.noWaitOptions = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
         this.flushOptions = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
-        this.db = new ReopenableDatabase(options, directory, 2 * MEMTABLE_BYTES);
+        this.db =
+                new ReopenableDatabase(
+                        options.options(),
+                        directory,
+                        Math.max(ROOM_BYTES_MIN, 2 * memory.memtableBytes()));
     }
 
     /// Opens or creates the store in `directory`.
     ///
     /// @throws EngineFailure if the directory cannot be used or is in use
     public static RocksEngine open(Path directory) {
+        return open(directory, RocksMemory.DEFAULT);
+    }
+
+    /// Like [#open(Path)], with this much memory.
+    public static RocksEngine open(Path directory, RocksMemory memory) {
         RocksDB.loadLibrary();
         // compactions have a lower priority than requests of clients
         Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
         try {
             SstLoad.removeAll(directory.resolve(LOADS));
             Files.createDirectories(directory.resolve(LOADS));
-            return new RocksEngine(directory);
+            return new RocksEngine(directory, memory);
         } catch (IOException | RocksDBException e) {
             throw new EngineFailure(
                     "cannot open the store in " + directory + ": " + e.getMessage(), e);
@@ -165,6 +131,10 @@ public final class RocksEngine implements Engine {
 
     @Override
     public OptionalLong property(String name) {
+        OptionalLong ofStalls = stalls.property(name);
+        if (ofStalls.isPresent()) {
+            return ofStalls;
+        }
         try {
             return OptionalLong.of(db.<Long>use(open -> open.getLongProperty(name)));
         } catch (RocksDBException | StorageFull _) {
@@ -291,8 +261,35 @@ public final class RocksEngine implements Engine {
                 db.stuck();
                 throw new StorageFull(directory + " is full and cannot be compacted", e);
             }
-            open.write(writeOptions, batch);
+            writeStalled(open, batch);
         }
+    }
+
+    private void writeStalled(RocksDB open, WriteBatch batch) throws RocksDBException {
+        boolean isLogged = stalls.begin();
+        try {
+            options.liftRateLimit();
+            if (isLogged) {
+                logStall(open);
+            }
+            open.write(writeOptions, batch);
+        } finally {
+            stalls.end();
+        }
+    }
+
+    private void logStall(RocksDB open) throws RocksDBException {
+        long unflushed = open.getLongProperty("rocksdb.num-immutable-mem-table");
+        LOG.warn(
+                "RocksDB stalls writes to {}, because {} are behind: {} memtables wait for a flush,"
+                        + " level 0 has {} files, {} MiB wait for compaction. If this lasts, write"
+                        + " less, or give the node a faster disk, more processors or more memory."
+                        + " Logged at most once a minute.",
+                directory,
+                unflushed >= RocksMemory.MEMTABLES - 1 ? "flushes" : "compactions",
+                unflushed,
+                open.getProperty("rocksdb.num-files-at-level0"),
+                open.getLongProperty("rocksdb.estimate-pending-compaction-bytes") >> 20);
     }
 
     @Override
@@ -352,9 +349,10 @@ public final class RocksEngine implements Engine {
     @Override
     public long removeRange(Bytes from, Bytes to) {
         db.reopenIfStuck(this::recordLostWrites);
-        try {
+        try (WriteBatch batch = new WriteBatch()) {
+            batch.deleteRange(from.toByteArray(), to.toByteArray());
             return db.use(open -> {
-                open.deleteRange(writeOptions, from.toByteArray(), to.toByteArray());
+                write(open, batch);
                 return writes.incrementAndGet();
             });
         } catch (RocksDBException e) {
@@ -404,7 +402,10 @@ public final class RocksEngine implements Engine {
     public Load load() {
         db.reopenIfStuck(this::recordLostWrites);
         return new SstLoad(
-                this, db, options, loads.resolve(Long.toString(lastLoad.incrementAndGet())));
+                this,
+                db,
+                options.options(),
+                loads.resolve(Long.toString(lastLoad.incrementAndGet())));
     }
 
     @Override
@@ -415,9 +416,6 @@ public final class RocksEngine implements Engine {
         writeOptions.close();
         noWaitOptions.close();
         options.close();
-        bloom.close();
-        limiter.close();
-        cache.close();
     }
 
     /// View on a RocksDB snapshot, which keeps its files and rows until it is released.

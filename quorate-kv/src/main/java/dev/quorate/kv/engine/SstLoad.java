@@ -22,7 +22,7 @@ final class SstLoad implements Engine.Load {
     private final ReopenableDatabase db;
     private final Options options;
     private final Path directory;
-    private final EnvOptions env = new EnvOptions().setBytesPerSync(RocksEngine.SYNC_BYTES);
+    private final EnvOptions env = new EnvOptions().setBytesPerSync(RocksOptions.SYNC_BYTES);
     private final List<String> files = new ArrayList<>();
     private @Nullable SstFileWriter writer;
     private @Nullable Bytes last;

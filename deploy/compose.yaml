@@ -36,20 +36,21 @@ services:
             --node n2:7400,0.0.0.0:6379,0.0.0.0:8081 \
             --node n3:7400,0.0.0.0:6379,0.0.0.0:8081
     volumes: ["nodes:/var/lib/quorate"]
+  # without QUORATE_MEMORY each node would plan for half of the machine
   n1:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-1]
-    environment: {QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7001"}
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7001"}
     ports: ["127.0.0.1:7001:6379", "127.0.0.1:8081:8081"]
   n2:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-2]
-    environment: {QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7002"}
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7002"}
     ports: ["127.0.0.1:7002:6379"]
   n3:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-3]
-    environment: {QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7003"}
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7003"}
     ports: ["127.0.0.1:7003:6379"]
 
 volumes:

@@ -112,6 +112,7 @@ spec:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2
             timeoutSeconds: 5
+          # the node sizes its heap and caches from the limit
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}

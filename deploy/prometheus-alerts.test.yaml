@@ -14,6 +14,17 @@ tests:
         exp_alerts:
           - exp_labels: {job: q, kind: node-down, severity: warning}
             exp_annotations: {summary: "A node is down or cut off: run quorate health"}
+  - name: writes stall for a short time, then for long
+    interval: 1m
+    input_series:
+      - {series: 'quorate_problems{job="q", instance="n1", kind="writes-stalled", severity="warning"}', values: 1x3 0x4 1x20}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: QuorateWritesStalled, exp_alerts: []}
+      - eval_time: 20m
+        alertname: QuorateWritesStalled
+        exp_alerts:
+          - exp_labels: {job: q, kind: writes-stalled, severity: warning}
+            exp_annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
   - name: a majority is lost
     interval: 1m
     input_series:

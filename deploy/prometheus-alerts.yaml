@@ -18,6 +18,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"restore-incomplete|move-stuck"}) > 0
         for: 5m
         annotations: {summary: "A restore or a move has not ended: run quorate health"}
+      - alert: QuorateWritesStalled
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"writes-stalled"}) > 0
+        for: 5m
+        annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
       - alert: QuorateBackups
         expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
         for: 5m

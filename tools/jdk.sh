@@ -21,15 +21,30 @@ find_jdk() { # prints the home of a JDK 25 or later, or says what to install
 }
 
 run_java() { # run_java JAR LIBRARIES MAIN ARGUMENT...: replaces this shell by a program; needs $jdk
-    local jar=$1 libraries=$2 main=$3 cache=${1%.jar}.aot fast
+    local jar=$1 libraries=$2 main=$3 cache=${1%.jar}.aot fast java memory planned
+    local own=${QUORATE_JAVA_OPTS:-} inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+    local collector='-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
     shift 3
     # What makes a start fast, if it is there: JavaCommand does the same for processes that Java starts.
     fast=(-Djava.library.path="$(dirname "$jar")/native")
     [ "$cache" -nt "$jar" ] && fast+=(-XX:AOTCache="$cache" '-Xlog:aot*=off')
     # Without it Java cannot use paths with letters beyond ASCII where the locale is C.
     export LC_ALL=C.UTF-8
+    java=("$jdk/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+        -XX:+ExitOnOutOfMemoryError "${fast[@]}")
+    memory=-Xmx1g
+    [[ "$own $inherited" =~ $collector ]] || memory+=' -XX:+UseSerialGC'
+    if [ "$main ${1:-}" = "dev.quorate.app.Main start" ]; then
+        # A node's heap and collector follow from its settings, which a short-lived JVM reads: docs/adr/0059.
+        # That one runs without the user's options, so that agents do not start twice.
+        if planned=$(unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+            "${java[@]}" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -XX:+DisplayVMOutputToStderr \
+                -cp "$jar:$libraries" dev.quorate.app.cluster.JvmOptions "$own" "$inherited" "$@"); then
+            memory=$planned
+        else
+            echo "quorate: the heap could not be sized, see the lines above; starting with $memory $own" >&2
+        fi
+    fi
     # shellcheck disable=SC2086 # the options are several words
-    exec "$jdk/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError "${fast[@]}" ${QUORATE_JAVA_OPTS:-} \
-        -Dquorate.command="$0" -cp "$jar:$libraries" "$main" "$@"
+    exec "${java[@]}" $memory $own -Dquorate.command="$0" -cp "$jar:$libraries" "$main" "$@"
 }

@@ -15,6 +15,7 @@ record AdminFacts(Path directory, BackupJobs backups, ClientListener clients)
         return new HostFacts(
                 BuildVersion.current(),
                 DiskUsage.freeBytes(directory),
+                clients.stalledMillis(),
                 clients.certificates(),
                 clients.security(),
                 jobs());

@@ -51,6 +51,11 @@ public interface ClientListener {
         return List.of();
     }
 
+    /// How long writes to the program's store have waited in the current series of stalls.
+    default long stalledMillis() {
+        return 0;
+    }
+
     /// Further metrics. Called once.
     default List<Metric> metrics() {
         return List.of();

@@ -68,7 +68,7 @@ public final class CompanionSettings {
         if (setting == SettingKey.TRACING_RATIO || setting == SettingKey.TRACING_HEADERS_FILE) {
             return List.of(SettingKey.TRACING_ENDPOINT);
         }
-        return switch (setting.key().substring(0, setting.key().indexOf('.'))) {
+        return switch (setting.section()) {
             case "redis", "tracing" -> REDIS;
             case "admin" -> List.of(SettingKey.ADMIN_LISTEN, SettingKey.ADMIN_TLS);
             case "links", "enrol", "certificates" -> List.of(SettingKey.LINKS_LISTEN);

@@ -10,6 +10,7 @@ import dev.quorate.app.tracing.TraceExporter;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.KvCounters;
 import dev.quorate.kv.client.SlowLog;
+import dev.quorate.kv.engine.WriteStalls;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.node.health.HostFacts;
 import dev.quorate.recovery.GroupFinding.State;
@@ -20,21 +21,25 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What the admin interface shows of the Redis listener.
+/// What the admin interface shows of the Redis listener and its store.
 ///
 /// @param listener null on a node without one
 /// @param traces null on a node that exports none
 /// @param guards null if they are not known
+/// @param properties reads a numeric property of the engine
 record RedisReports(
         @Nullable RedisListener listener,
         @Nullable TraceExporter traces,
         @Nullable ListenerSecurity guards,
-        List<Metric> ofEngine)
+        Function<String, OptionalLong> properties,
+        NodeMemory memory)
         implements ClientListener {
     private Optional<KvServer> server() {
         return Optional.ofNullable(listener == null ? null : listener.server());
@@ -110,8 +115,15 @@ record RedisReports(
     }
 
     @Override
+    public long stalledMillis() {
+        return properties.apply(WriteStalls.SERIES_MILLIS).orElse(0);
+    }
+
+    @Override
     public List<Metric> metrics() {
-        return Stream.concat(ofListener().stream(), ofEngine.stream()).toList();
+        return Stream.of(ofListener(), EngineMetrics.of(properties), List.of(memory.metric()))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<Metric> ofListener() {

@@ -5,6 +5,8 @@ import dev.quorate.admin.http.AdminServer;
 import dev.quorate.admin.http.AdminTlsFiles;
 import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.HostMachine;
+import dev.quorate.app.cluster.MemoryPlan;
 import dev.quorate.app.systemd.SystemdNotifier;
 import dev.quorate.app.tracing.TraceExporter;
 import dev.quorate.kv.KvStateMachines;
@@ -57,13 +59,15 @@ public final class RunningNode implements AutoCloseable {
                 .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
         PrivateFiles.protect(config);
         String announced = AnnouncedAddress.redis(config.doors());
+        NodeMemory memory = NodeMemory.of(config);
+        memory.log();
         try {
-            KvStateMachines machines = machines(config);
+            KvStateMachines machines = machines(config, memory);
             parts.push(machines);
             quorate = Quorate.start(config, machines);
             parts.push(quorate);
             redis = redis(config, announced);
-            admin = admin(config, machines);
+            admin = admin(config, machines, memory);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -88,10 +92,11 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /// Checks the addresses and guards of the listeners before anything is started.
+    /// Checks the memory, and the addresses and guards of the listeners before anything is started.
     ///
     /// @throws CommandFailure or [ConfigRefused] if one cannot be used
     public static void check(QuorateConfig config) {
+        MemoryPlan.check(config, HostMachine.of(config.directory()));
         CompanionSettings.requireGuards(config);
         AnnouncedAddress.redis(config.doors());
         redisListeners(config.doors());
@@ -104,11 +109,16 @@ public final class RunningNode implements AutoCloseable {
 
     /// Opens the state machines of the node in a directory.
     public static KvStateMachines machines(QuorateConfig config) throws IOException {
+        return machines(config, NodeMemory.of(config));
+    }
+
+    private static KvStateMachines machines(QuorateConfig config, NodeMemory memory)
+            throws IOException {
         Path data = new NodeDirectory(config.directory()).data();
         Files.createDirectories(data);
         return config.doors().engine().equals("memory")
                 ? KvStateMachines.memory(data)
-                : KvStateMachines.rocks(data);
+                : KvStateMachines.rocks(data, memory.plan().storeBytes());
     }
 
     private @Nullable RedisListener redis(QuorateConfig config, String announced)
@@ -171,8 +181,8 @@ public final class RunningNode implements AutoCloseable {
                         : config.directory().resolve(files.clientAuthority()));
     }
 
-    private @Nullable NodeAdmin admin(QuorateConfig config, KvStateMachines machines)
-            throws IOException {
+    private @Nullable NodeAdmin admin(
+            QuorateConfig config, KvStateMachines machines, NodeMemory memory) throws IOException {
         String plain = config.doors().admin();
         AdminServer.TlsListener secure = secure(config);
         if (plain.isEmpty() && secure == null) {
@@ -188,7 +198,8 @@ public final class RunningNode implements AutoCloseable {
                                 redis,
                                 traces,
                                 new ListenerSecurity(config, redis != null),
-                                EngineMetrics.of(machines::property)));
+                                machines::property,
+                                memory));
         parts.push(started);
         return started;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.metrics.Metric;
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metrics;
+import dev.quorate.app.cluster.MemoryPlan;
 import dev.quorate.node.health.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,12 @@ import org.junit.jupiter.api.Test;
 class MetricsPageTest {
     private static final List<Metric> ALL =
             Metrics.all(
-                    new RedisReports(null, null, null, EngineMetrics.of(_ -> OptionalLong.empty()))
+                    new RedisReports(
+                                    null,
+                                    null,
+                                    null,
+                                    _ -> OptionalLong.empty(),
+                                    new NodeMemory(new MemoryPlan(0, 0, 0)))
                             .metrics());
     private static final Path PAGE = Path.of("..", "docs", "operations", "metrics.md");
 

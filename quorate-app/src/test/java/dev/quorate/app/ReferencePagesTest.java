@@ -19,8 +19,7 @@ class ReferencePagesTest {
     void pageListsAllSettings() throws IOException {
         Map<String, List<SettingKey>> byPrefix = new TreeMap<>();
         for (SettingKey setting : SettingKey.values()) {
-            String prefix = setting.key().substring(0, setting.key().indexOf('.'));
-            byPrefix.computeIfAbsent(prefix, _ -> new ArrayList<>()).add(setting);
+            byPrefix.computeIfAbsent(setting.section(), _ -> new ArrayList<>()).add(setting);
         }
         GeneratedSection section = new GeneratedSection();
         byPrefix.forEach((prefix, settings) -> {

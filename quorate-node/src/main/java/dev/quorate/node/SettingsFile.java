@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -27,7 +30,10 @@ final class SettingsFile {
         check(directory, settings);
         StringBuilder text = new StringBuilder();
         String section = "";
-        for (Map.Entry<String, String> setting : settings.entrySet()) {
+        // a key without a section must precede all sections
+        List<Map.Entry<String, String>> ordered = new ArrayList<>(settings.entrySet());
+        ordered.sort(Comparator.comparing(setting -> setting.getKey().contains(".")));
+        for (Map.Entry<String, String> setting : ordered) {
             int dot = setting.getKey().indexOf('.');
             String itsSection = setting.getKey().substring(0, Math.max(dot, 0));
             if (!itsSection.equals(section)) {

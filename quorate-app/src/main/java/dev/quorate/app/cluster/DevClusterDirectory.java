@@ -130,7 +130,10 @@ public final class DevClusterDirectory {
     }
 
     private static boolean ours(Path child) {
-        String name = String.valueOf(child.getFileName());
-        return name.equals("ca") || name.matches("node-\\d+");
+        return child.endsWith("ca") || isNode(child);
+    }
+
+    static boolean isNode(Path child) {
+        return String.valueOf(child.getFileName()).matches("node-\\d+");
     }
 }

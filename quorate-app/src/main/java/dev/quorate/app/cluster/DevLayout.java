@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nodes by id
 public record DevLayout(String clusterId, int groups, EngineKind engine, List<Node> nodes) {
-    private static final String NAME = "dev.json";
+    static final String NAME = "dev.json";
 
     /// One node.
     ///

@@ -62,12 +62,11 @@ public final class JavaCommand {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
-        command.add("-Xmx" + System.getProperty(HEAP, "1g"));
-        command.add("-XX:+UseSerialGC");
+        String more = System.getProperty(OPTIONS, "");
+        command.addAll(memoryOptions(List.of(arguments), more));
         command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-Djava.library.path=" + program().resolveSibling("native"));
         command.addAll(options);
-        String more = System.getProperty(OPTIONS, "");
         Arrays.stream(more.split(" ", -1)).filter(one -> !one.isEmpty()).forEach(command::add);
         for (String inherited : List.of(HEAP, OPTIONS)) {
             String value = System.getProperty(inherited);
@@ -80,6 +79,33 @@ public final class JavaCommand {
         command.add(MAIN);
         command.addAll(List.of(arguments));
         return command;
+    }
+
+    /// Heap and collector. Of `QUORATE_JAVA_OPTS` only the collector applies: the rest, such as the
+    /// port of a debugger, is meant for this process.
+    private static List<String> memoryOptions(List<String> arguments, String more) {
+        List<String> options = new ArrayList<>();
+        String heap = System.getProperty(HEAP);
+        if (heap != null) {
+            options.add("-Xmx" + heap);
+        }
+        String collector = JvmOptions.collectorIn(variable("QUORATE_JAVA_OPTS"));
+        if (!collector.isEmpty() && JvmOptions.collectorIn(more).isEmpty()) {
+            options.add(collector);
+        }
+        String own = String.join(" ", options) + " " + more;
+        String inherited =
+                String.join(
+                        " ",
+                        variable("JAVA_TOOL_OPTIONS"),
+                        variable("JDK_JAVA_OPTIONS"),
+                        variable("_JAVA_OPTIONS"));
+        options.addAll(0, JvmOptions.of(arguments, own, inherited));
+        return options;
+    }
+
+    private static String variable(String name) {
+        return System.getenv().getOrDefault(name, "");
     }
 
     /// Path of the program's class cache, which need not exist.

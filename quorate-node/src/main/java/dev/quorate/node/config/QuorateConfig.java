@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /// The configuration of a node. Immutable.
 ///
@@ -457,6 +458,15 @@ public record QuorateConfig(
     /// Rate at which the node reads its state for these comparisons.
     public long checkBytesPerSecond() {
         return SettingType.bytes(textOf(SettingKey.CHECK_RATE));
+    }
+
+    /// The setting `memory`; empty for `auto`. `quorate start` applies it, whereas an application
+    /// sizes its own JVM.
+    public OptionalLong memoryBytes() {
+        String text = textOf(SettingKey.MEMORY);
+        return text.equals("auto")
+                ? OptionalLong.empty()
+                : OptionalLong.of(SettingType.bytes(text));
     }
 
     /// The setting `limits.remembered-bytes`.

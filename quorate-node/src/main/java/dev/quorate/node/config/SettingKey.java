@@ -187,7 +187,7 @@ public enum SettingKey {
             SettingType.CONSISTENCY,
             "linearizable",
             "how a leader makes sure that it still leads before it replies to a Redis client: it"
-                + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
+                    + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
     REDIS_READONLY(
             "redis.readonly",
             SettingType.FRESHNESS,
@@ -270,7 +270,13 @@ public enum SettingKey {
             "",
             "file with HTTP headers for the collector, such as Authorization: one on each line"),
     ENGINE_KIND(
-            "engine.kind", SettingType.ENGINE, "rocksdb", "storage engine of the key-value data");
+            "engine.kind", SettingType.ENGINE, "rocksdb", "storage engine of the key-value data"),
+    MEMORY(
+            "memory",
+            SettingType.AUTOMATIC_SIZE,
+            "auto",
+            "memory of the node's process, which sizes the heap, caches and memtables; auto for"
+                    + " half of the machine or container, but at least 2GiB if it has that much");
 
     private final String key;
     private final SettingType type;
@@ -284,9 +290,14 @@ public enum SettingKey {
         this.description = description;
     }
 
-    /// The key in the file: `section.name`.
+    /// The key in the file: `section.name`, or only a name for a setting before all sections.
     public String key() {
         return key;
+    }
+
+    /// The section of the file; the key itself for a setting before all sections.
+    public String section() {
+        return key.split("\\.", 2)[0];
     }
 
     /// The name of the environment variable that overrides the file.

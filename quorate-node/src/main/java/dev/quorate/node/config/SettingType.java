@@ -17,6 +17,7 @@ enum SettingType {
     DURATION("a positive duration such as 400ms, 10s, 1h30m or 2d"),
     INTERVAL("a positive duration such as 30m or 24h, or off"),
     SIZE("a positive size such as 512, 64KiB, 64MiB or 4GB"),
+    AUTOMATIC_SIZE("a size such as 1536MiB or 8GiB, or auto"),
     COUNT("a whole number above 0"),
     ADDRESS("host:port such as 127.0.0.1:7101 or [::1]:7101, or nothing"),
     ADDRESSES("comma-separated addresses such as 10.0.0.1:7101, node2:7101, or nothing"),
@@ -52,6 +53,7 @@ enum SettingType {
             case DURATION -> isDuration(text);
             case INTERVAL -> text.equals("off") || isDuration(text);
             case SIZE -> AmountText.bytes(text) > 0;
+            case AUTOMATIC_SIZE -> text.equals("auto") || SIZE.accepts(text);
             case COUNT -> isCount(text);
             case ADDRESS -> text.isEmpty() || isAddress(text);
             case ADDRESSES ->
@@ -79,6 +81,7 @@ enum SettingType {
         return switch (this) {
             case INTERVAL, ENGINE, TRANSPORT, ORDER, ADMISSION, CONSISTENCY, FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
+            case AUTOMATIC_SIZE -> value.equalsIgnoreCase("auto") ? "auto" : value;
             case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
         };
     }

@@ -171,6 +171,11 @@ public final class Settings {
     private static void set(
             Map<SettingKey, Effective> values, String origin, String key, String text) {
         SettingKey setting = SettingKey.of(key);
+        if (setting == null && key.endsWith("." + SettingKey.MEMORY.key())) {
+            throw new ConfigRefused(
+                    "%s: there is no setting %s; put the line with memory before the first [section]"
+                            .formatted(origin, key));
+        }
         if (setting == null) {
             throw new ConfigRefused(
                     "%s: there is no setting %s; did you mean %s?"

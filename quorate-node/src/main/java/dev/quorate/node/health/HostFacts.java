@@ -9,15 +9,17 @@ import java.util.stream.Stream;
 ///
 /// @param build empty if it is not known
 /// @param diskFreeBytes -1 if it is not known
+/// @param stalledMillis how long writes to the store have waited in the current series of stalls
 /// @param security settings that should be equal on all nodes that have them; never a secret
 public record HostFacts(
         String build,
         long diskFreeBytes,
+        long stalledMillis,
         List<Expiry> certificates,
         List<Guard> security,
         Jobs jobs) {
     /// Of a node without an admin interface.
-    public static final HostFacts NONE = new HostFacts("", -1, List.of(), List.of(), Jobs.NONE);
+    public static final HostFacts NONE = new HostFacts("", -1, 0, List.of(), List.of(), Jobs.NONE);
 
     /// The end of a certificate, in seconds since the epoch.
     ///
@@ -70,6 +72,7 @@ public record HostFacts(
         return new HostFacts(
                 build,
                 diskFreeBytes,
+                stalledMillis,
                 Stream.concat(further.stream(), certificates.stream()).toList(),
                 security,
                 jobs);

@@ -20,6 +20,9 @@ final class NodeProblems {
     /// Longer than a node needs to link to all others after its start.
     private static final long LINK_MILLIS = 10_000;
 
+    /// A burst of writes may stall the store for a shorter time.
+    private static final long STALLED_MILLIS = 10_000;
+
     private NodeProblems() {}
 
     static List<Problem> of(Evidence evidence) {
@@ -48,6 +51,9 @@ final class NodeProblems {
         }
         for (HealthReport report : evidence.reports()) {
             addOwn(evidence, report, all);
+            if (report.host().stalledMillis() >= STALLED_MILLIS) {
+                all.add(stall(report));
+            }
             report.host().certificates().stream()
                     .filter(one -> evidence.now().getEpochSecond() >= one.warnSeconds())
                     .filter(one ->
@@ -98,6 +104,15 @@ final class NodeProblems {
                                     "Free some space, or enlarge the disk.")
                             .criticalIf(free < FREE_BYTES_MIN / 10));
         }
+    }
+
+    private static Problem stall(HealthReport report) {
+        return Kind.WRITES_STALLED.warning(
+                report.id(),
+                "Writes on node %d have waited %d s for RocksDB's flushes or compactions."
+                        .formatted(report.node(), report.host().stalledMillis() / 1_000),
+                "Its log has the cause. Write less, add nodes, or give it a faster disk, more"
+                        + " processors or more memory.");
     }
 
     private static Problem expiry(NodeId node, HostFacts.Expiry certificate, Instant now) {

@@ -34,6 +34,7 @@ public record Problem(
         MOVE_STUCK,
         TRANSACTIONS_IN_DOUBT,
         DISK_LOW,
+        WRITES_STALLED,
         CERTIFICATE_EXPIRES,
         SECURITY_DIFFERS,
         BUILDS_DIFFER,

@@ -41,6 +41,7 @@ class ProblemRulesTest {
         List<HostFacts.Expiry> certificates = List.of();
         List<HostFacts.Guard> security = List.of();
         HostFacts.Jobs jobs = HostFacts.Jobs.NONE;
+        long stalledMillis;
 
         Reporter(long id) {
             this.id = id;
@@ -61,7 +62,7 @@ class ProblemRulesTest {
                     symptoms,
                     refusals,
                     List.of(),
-                    new HostFacts("1.0", -1, certificates, security, jobs));
+                    new HostFacts("1.0", -1, stalledMillis, certificates, security, jobs));
         }
     }
 
@@ -204,6 +205,15 @@ class ProblemRulesTest {
         assertThat(only(Kind.CERTIFICATE_EXPIRES).severity()).isEqualTo(Severity.WARNING);
         second.certificates = List.of(new HostFacts.Expiry("redis.tls-cert", now, now + 80_000));
         assertThat(only(Kind.CERTIFICATE_EXPIRES).severity()).isEqualTo(Severity.CRITICAL);
+    }
+
+    @Test
+    void writeStallsAreAProblemWhenTheyLast() {
+        second.stalledMillis = 9_999;
+        assertThat(problems()).isEmpty();
+        second.stalledMillis = 12_000;
+        assertThat(only(Kind.WRITES_STALLED).sentence())
+                .startsWith("Writes on node 2 have waited 12 s");
     }
 
     @Test

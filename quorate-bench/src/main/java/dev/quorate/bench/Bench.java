@@ -1,6 +1,5 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.BenchResults.Measurement;
@@ -9,11 +8,18 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,7 +36,8 @@ import picocli.CommandLine.Spec;
                 "Measures a cluster of three nodes on this machine, with mTLS and every write"
                         + " fsynced.")
 public final class Bench implements Callable<Integer> {
-    private static final List<String> PROCESS_PEERS = List.of("redis");
+    private static final List<String> PROCESS_PEERS =
+            List.of("redis", "redis-chain", "valkey", "etcd");
     private static final List<String> EMBEDDED_PEERS =
             List.of("yardstick", "jraft", "ratis", "aeron", "etcd");
     private static final String PROCESSES =
@@ -70,9 +77,66 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--operations",
             split = ",",
-            defaultValue = "set",
-            description = "set, get or both (default: ${DEFAULT-VALUE}).")
+            paramLabel = "LOAD",
+            description =
+                    "Loads of this program's loop: set, get (uniform keys), ycsb-a, ycsb-b, ycsb-f"
+                            + " (zipfian keys). set:256 has 256 connections with one request each,"
+                            + " set:50x16 has 50 with a pipeline of 16; otherwise --outstanding and"
+                            + " --connections apply. Default: set, or none with --redis-benchmark.")
     private List<String> operations = List.of();
+
+    @Option(
+            names = "--redis-benchmark",
+            split = ",",
+            paramLabel = "LOAD",
+            description =
+                    "Loads of the program redis-benchmark, such as set:256,set:50x16,get:256.")
+    private List<String> redisBenchmark = List.of();
+
+    @Option(
+            names = "--ports",
+            split = ",",
+            defaultValue = "cluster",
+            description = "cluster, plain (of the first node) or both (default: ${DEFAULT-VALUE}).")
+    private List<String> ports = List.of();
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "COMMAND",
+            description = "The quorate command of an earlier build, to measure in the same run.")
+    private @Nullable Path baseline;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description =
+                    "Load for the JIT compilers of each system. Default: until it stops getting"
+                            + " faster; 30 with --embedded.")
+    private @Nullable Integer warmUpSeconds;
+
+    @Option(
+            names = "--quiet-within",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description =
+                    "Longest wait for the end of JIT compilation and compaction before idle CPU is"
+                            + " measured (default: ${DEFAULT-VALUE}).")
+    private int quietSeconds;
+
+    @Option(
+            names = "--data",
+            paramLabel = "SIZE",
+            description =
+                    "Values to write first, such as 5GiB; each node stores all. Default: 100,000"
+                            + " keys.")
+    private @Nullable String dataSize;
+
+    @Option(
+            names = "--threads",
+            description =
+                    "Also the CPU time per request of each kind of thread, and the ceiling that"
+                            + " follows.")
+    private boolean byThread;
 
     @Option(
             names = "--embedded",
@@ -83,8 +147,9 @@ public final class Bench implements Callable<Integer> {
             names = "--peers",
             split = ",",
             description =
-                    "Other systems to measure in the same run: redis; with --embedded yardstick,"
-                            + " jraft, ratis, aeron, etcd.")
+                    "Other systems to measure in the same run: redis (alone and as a chain),"
+                            + " redis-chain, valkey (two replicas and WAITAOF), etcd; with --embedded"
+                            + " yardstick, jraft, ratis, aeron, etcd.")
     private List<String> peers = List.of();
 
     @Option(
@@ -134,48 +199,41 @@ public final class Bench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (valueBytes < 1 || valueBytes > 1 << 20 || seconds < 1 || rounds < 1) {
-            throw new CommandFailure(
-                    "--value must be 1 to 1048576, --seconds and --rounds at least 1.");
-        }
-        if (operations.stream().anyMatch(one -> !one.equals("set") && !one.equals("get"))) {
-            throw new CommandFailure("--operations must be set, get or set,get.");
+        check();
+        LoadPlan plan = plan();
+        List<Subject> subjects = subjects();
+        List<String> programs = versions(subjects);
+        programs.forEach(this::say);
+        if (programs.stream().anyMatch(RedisBenchmark::usesOneSlotPerNode)) {
+            say(
+                    "On the cluster port this redis-benchmark uses one slot of each node, so three"
+                            + " groups at most. The loads of --operations use all groups.");
         }
         Files.createDirectories(directory);
         BenchResults.Machine machine = machine();
-        LoadPlan plan =
-                new LoadPlan(
-                        embedded ? List.of("write") : operations,
-                        outstanding,
-                        connections,
-                        valueBytes,
-                        seconds);
         WriteFloor floor = WriteFloor.measure(directory);
         say(
                 "one forced write while two others are forced: %.0f us; a round trip: %.0f us"
                         .formatted(floor.forceUs(), floor.roundTripUs()));
-        say(header());
-        List<Measurement> records = measure(plan);
-        if (rounds > 1) {
-            say("medians:");
-            records.forEach(record -> say(line(record)));
+        SideBySide run = new SideBySide(plan, directory, this::say);
+        for (int groupCount : groups.stream().distinct().toList()) {
+            run.measure(subjects, groupCount);
+            subjects.removeIf(Subject::hasOneGroup);
         }
-        records.stream()
-                .filter(record -> record.outstanding() == 1 && !record.operation().equals("get"))
-                .forEach(record -> say(overFloor(record, floor)));
-        if (!peers.isEmpty()) {
-            say("requests/s of quorate, divided by those of each other system:");
-            records.stream()
-                    .filter(record -> record.system().equals("quorate"))
-                    .forEach(record -> say(ratios(record)));
-        }
+        List<Measurement> records = Comparison.of(run.records());
+        print(records, floor);
+        run.profiles().forEach(profile -> profile.lines().forEach(this::say));
         if (json != null) {
-            String takenAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-            String conditions = embedded ? EMBEDDED : PROCESSES;
-            Files.writeString(
-                    json,
-                    ReportJson.write(
-                            new BenchResults(takenAt, machine, conditions, floor, records)));
+            BenchResults results =
+                    new BenchResults(
+                            Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                            machine,
+                            embedded ? EMBEDDED : PROCESSES,
+                            floor,
+                            programs,
+                            records,
+                            run.profiles().stream().flatMap(one -> one.costs().stream()).toList());
+            Files.writeString(json, ReportJson.write(results));
             say("results: " + json);
         }
         if (chart != null) {
@@ -185,60 +243,125 @@ public final class Bench implements Callable<Integer> {
         return 0;
     }
 
-    private List<Subject> subjects() {
-        List<Subject> subjects = new ArrayList<>();
-        subjects.add(embedded ? new EmbeddedProcess("quorate") : new QuorateProcesses());
+    private void check() {
+        if (valueBytes < 1 || valueBytes > 1 << 20 || seconds < 1 || rounds < 1) {
+            throw new CommandFailure(
+                    "--value must be 1 to 1048576, --seconds and --rounds at least 1.");
+        }
+        if (Stream.concat(groups.stream(), outstanding.stream()).anyMatch(count -> count < 1)) {
+            throw new CommandFailure("--groups and --outstanding must be at least 1.");
+        }
+        if (connections < 0 || quietSeconds < 0 || (warmUpSeconds != null && warmUpSeconds < 0)) {
+            throw new CommandFailure(
+                    "--connections, --quiet-within and --warm-up must be at least 0.");
+        }
+        if (!QuorateProcesses.PORTS.containsAll(ports)) {
+            throw new CommandFailure("--ports must be cluster, plain or cluster,plain.");
+        }
+        if (embedded
+                && (!redisBenchmark.isEmpty() || dataSize != null || ports.contains("plain"))) {
+            throw new CommandFailure(
+                    "--embedded has no store and no ports. Leave out --redis-benchmark, --data and"
+                            + " --ports.");
+        }
+        for (Path output : Stream.of(json, chart).filter(Objects::nonNull).toList()) {
+            Path parent = output.toAbsolutePath().getParent();
+            if (parent == null || !Files.isDirectory(parent)) {
+                throw new CommandFailure(
+                        "The directory of " + output + " does not exist. Create it.");
+            }
+        }
+    }
+
+    private LoadPlan plan() {
+        List<Load> loads = new ArrayList<>();
+        for (String text : redisBenchmark) {
+            loads.addAll(Load.parse(Load.REDIS_BENCHMARK, text, outstanding, connections));
+        }
+        for (String text : operations.isEmpty() && loads.isEmpty() ? List.of("set") : operations) {
+            loads.addAll(Load.parse(Load.LOOP, text, outstanding, connections));
+        }
+        LoadPlan.Fill fill = LoadPlan.Fill.NONE;
+        if (embedded) {
+            loads.replaceAll(load -> new Load(Load.LOOP, "write", load.outstanding(), 0));
+        } else if (dataSize != null) {
+            fill = LoadPlan.Fill.MEASURED;
+        } else if (loads.stream()
+                .anyMatch(load -> load.isOwnLoop() && !load.operation().equals("set"))) {
+            fill = LoadPlan.Fill.BEFORE;
+        }
+        return new LoadPlan(
+                loads.stream().distinct().toList(),
+                dataSize == null
+                        ? new DataSet(DataSet.DEFAULT_KEYS, valueBytes)
+                        : DataSet.ofSize(dataSize, valueBytes),
+                fill,
+                Optional.ofNullable(warmUpSeconds).map(Duration::ofSeconds),
+                Duration.ofSeconds(seconds),
+                rounds,
+                Duration.ofSeconds(quietSeconds),
+                byThread);
+    }
+
+    private List<Subject> subjects() throws IOException {
+        Set<Subject> subjects = new LinkedHashSet<>();
+        for (QuorateBuild build : QuorateBuild.with(baseline)) {
+            subjects.add(
+                    embedded
+                            ? EmbeddedProcess.of(build)
+                            : new QuorateProcesses(build, ports.stream().distinct().toList()));
+        }
+        List<String> known = embedded ? EMBEDDED_PEERS : PROCESS_PEERS;
         for (String peer : peers) {
-            if (!(embedded ? EMBEDDED_PEERS : PROCESS_PEERS).contains(peer)) {
+            if (!known.contains(peer)) {
                 throw new CommandFailure(
                         "--peers: \"%s\" is none of %s. With --embedded these are %s, without it %s."
-                                .formatted(
-                                        peer,
-                                        embedded ? EMBEDDED_PEERS : PROCESS_PEERS,
-                                        EMBEDDED_PEERS,
-                                        PROCESS_PEERS));
+                                .formatted(peer, known, EMBEDDED_PEERS, PROCESS_PEERS));
             }
-            if (embedded) {
-                subjects.add(new EmbeddedProcess(peer));
-            } else {
-                subjects.addAll(RedisProcesses.aloneAndChained());
-            }
+            subjects.addAll(embedded ? List.of(EmbeddedProcess.peer(peer)) : servers(peer));
         }
-        return subjects;
+        return new ArrayList<>(subjects);
     }
 
-    /// Measures all systems one after the other, in every second round backwards, so that a change
-    /// of the machine's speed affects all.
-    private List<Measurement> measure(LoadPlan plan) throws IOException {
-        List<Run> runs = new ArrayList<>();
-        for (int groupCount : groups) {
-            for (Subject subject : subjects()) {
-                boolean isNew = runs.stream().noneMatch(run -> run.isOf(subject));
-                if (!subject.hasOneGroup() || isNew) {
-                    runs.add(new Run(subject, subject.hasOneGroup() ? 1 : groupCount));
-                }
-            }
-        }
-        List<Measurement> records = new ArrayList<>();
-        for (int round = 0; round < rounds; round++) {
-            for (Run run : round % 2 == 0 ? runs : runs.reversed()) {
-                Path home = Files.createTempDirectory(directory, run.subject().system() + "-");
-                try {
-                    for (Measurement record : run.subject().measure(home, run.groups(), plan)) {
-                        say(line(record));
-                        records.add(record);
-                    }
-                } finally {
-                    FileTree.delete(home);
-                }
-            }
-        }
-        return Comparison.of(records);
+    private static List<Subject> servers(String peer) throws IOException {
+        return switch (peer) {
+            case "redis" -> List.of(RedisProcesses.alone(), RedisProcesses.chained());
+            case "redis-chain" -> List.of(RedisProcesses.chained());
+            case "valkey" -> List.of(RedisProcesses.waitingForAof());
+            default -> List.of(EmbeddedProcess.etcdServers());
+        };
     }
 
-    private record Run(Subject subject, int groups) {
-        boolean isOf(Subject other) {
-            return subject.system().equals(other.system());
+    /// Fails before anything is started if a program is missing.
+    private List<String> versions(List<Subject> subjects) throws IOException {
+        Set<Program> programs = EnumSet.noneOf(Program.class);
+        subjects.forEach(subject -> subject.needs().ifPresent(programs::add));
+        if (!redisBenchmark.isEmpty()) {
+            programs.add(Program.REDIS_BENCHMARK);
+        }
+        List<String> versions = new ArrayList<>();
+        for (Program program : programs) {
+            versions.add(program.version());
+        }
+        return versions;
+    }
+
+    private void print(List<Measurement> records, WriteFloor floor) {
+        say(rounds > 1 ? "medians:" : "results:");
+        say(ResultTable.header());
+        records.forEach(record -> say(ResultTable.line(record)));
+        records.stream()
+                .filter(record -> record.outstanding() == 1)
+                .filter(record -> List.of("set", "write").contains(record.operation()))
+                .forEach(record -> say(ResultTable.overFloor(record, floor)));
+        List<Measurement> compared =
+                records.stream()
+                        .filter(one ->
+                                ResultTable.isQuorate(one.system()) && !one.ratios().isEmpty())
+                        .toList();
+        if (!compared.isEmpty()) {
+            say("requests/s of quorate, divided by those of each other system:");
+            compared.forEach(record -> say(ResultTable.ratios(record)));
         }
     }
 
@@ -265,45 +388,6 @@ public final class Bench implements Callable<Integer> {
                 .map(line -> line.substring(line.indexOf(':') + 1).strip())
                 .findFirst()
                 .orElse("");
-    }
-
-    private static String header() {
-        return "system      groups op    clients  requests/s   p50 us   p99 us p99.9 us cpu us/op"
-                + " idle % rss MiB threads start s errors";
-    }
-
-    private static String line(Measurement result) {
-        return "%-11s %6d %-5s %7d %11.0f %8.0f %8.0f %8.0f %9.1f %6.2f %7d %7d %7.1f %6d"
-                .formatted(
-                        result.system(),
-                        result.groups(),
-                        result.operation(),
-                        result.outstanding(),
-                        result.opsPerS(),
-                        result.p50Us(),
-                        result.p99Us(),
-                        result.p999Us(),
-                        result.cpuUsPerOp(),
-                        result.idleCpuPercent(),
-                        result.rssMib(),
-                        result.threads(),
-                        result.startSeconds(),
-                        result.errors());
-    }
-
-    private static String overFloor(Measurement record, WriteFloor floor) {
-        return "%s, %d groups: one write takes %.1f times as long as a force and a round trip"
-                .formatted(record.system(), record.groups(), record.p50Us() / floor.us());
-    }
-
-    private static String ratios(Measurement record) {
-        StringBuilder line =
-                new StringBuilder(
-                        "%-5s %5d groups %5d clients:"
-                                .formatted(
-                                        record.operation(), record.groups(), record.outstanding()));
-        record.ratios().forEach((other, ratio) -> line.append("  %s %.2f".formatted(other, ratio)));
-        return line.toString();
     }
 
     private void say(String line) {

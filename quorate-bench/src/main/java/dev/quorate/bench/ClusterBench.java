@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,8 +15,6 @@ import picocli.CommandLine.Spec;
 
 /// A benchmark of a new cluster of three nodes, which is deleted afterwards.
 abstract class ClusterBench implements Callable<Integer> {
-    static final Duration READY = Duration.ofMinutes(5);
-
     @SuppressWarnings("NullAway.Init") // set by picocli
     @Spec
     private CommandSpec spec;
@@ -40,9 +37,7 @@ abstract class ClusterBench implements Callable<Integer> {
         Files.createDirectories(directory);
         Path home = Files.createTempDirectory(directory, "cluster-");
         try {
-            try (DevProcess dev =
-                    DevProcess.start(
-                            home, READY, "--fresh", "--groups", Integer.toString(groups))) {
+            try (DevProcess dev = QuorateBuild.CURRENT.startCluster(home, groups)) {
                 measure(dev.ready().nodes());
             }
             measureOthers(home);

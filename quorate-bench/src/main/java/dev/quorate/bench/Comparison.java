@@ -8,54 +8,63 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
-/// Summarizes the measurements of several rounds: medians, and the ratios between the systems.
+/// Orders the rounds of a comparison, and summarizes them: medians, and the ratios between the
+/// systems.
 final class Comparison {
     private Comparison() {}
 
     /// What was measured, without the result.
-    private record Load(String system, int groups, String operation, int outstanding) {
-        static Load of(Measurement record) {
-            return new Load(
-                    record.system(), record.groups(), record.operation(), record.outstanding());
-        }
+    private record Measured(String system, int groups, Load load) {}
+
+    /// The steps of all rounds. Every second round runs backwards, so that a change of the
+    /// machine's speed affects all.
+    static <T> List<T> alternating(List<T> steps, int rounds) {
+        return IntStream.range(0, rounds)
+                .boxed()
+                .flatMap(round -> (round % 2 == 0 ? steps : steps.reversed()).stream())
+                .toList();
     }
 
-    /// One record for each load, in the order of the first round.
+    /// One record for each system and load, with the loads in the order of their first records.
     static List<Measurement> of(List<Measurement> records) {
-        Map<Load, List<Measurement>> rounds = new LinkedHashMap<>();
+        Map<Measured, List<Measurement>> rounds = new LinkedHashMap<>();
         for (Measurement record : records) {
-            rounds.computeIfAbsent(Load.of(record), _ -> new ArrayList<>()).add(record);
+            rounds.computeIfAbsent(
+                            new Measured(record.system(), record.groups(), record.load()),
+                            _ -> new ArrayList<>())
+                    .add(record);
         }
         List<Measurement> medians =
                 rounds.values().stream().map(each -> median(each, Map.of())).toList();
-        List<Measurement> compared = new ArrayList<>();
-        for (Measurement one : medians) {
-            compared.add(median(List.of(one), ratios(one, medians)));
-        }
-        compared.sort(
-                Comparator.comparing(Measurement::operation)
-                        .thenComparingInt(Measurement::groups)
-                        .thenComparingInt(Measurement::outstanding));
-        return compared;
+        List<Load> loads = medians.stream().map(Measurement::load).distinct().toList();
+        return medians.stream()
+                .map(one -> median(List.of(one), ratios(one, medians)))
+                .sorted(Comparator.comparingInt(one -> loads.indexOf(one.load())))
+                .toList();
     }
 
-    /// How many times as many requests per second as each other system under the same load. Systems
-    /// with one group are compared with any number of groups.
+    /// The result of each system under the same load, with the same number of groups or else with
+    /// one group.
+    static List<Measurement> beside(Measurement one, List<Measurement> all) {
+        Map<String, Measurement> bySystem = new LinkedHashMap<>();
+        for (Measurement other : all) {
+            if (other.load().equals(one.load()) && other.groups() == one.groups()) {
+                bySystem.put(other.system(), other);
+            } else if (other.load().equals(one.load()) && other.groups() == 1) {
+                bySystem.putIfAbsent(other.system(), other);
+            }
+        }
+        return List.copyOf(bySystem.values());
+    }
+
+    /// How many times as many requests per second as each other system.
     private static Map<String, Double> ratios(Measurement one, List<Measurement> all) {
         Map<String, Double> ratios = new TreeMap<>();
-        for (Measurement other : all) {
-            boolean isComparable =
-                    !other.system().equals(one.system())
-                            && other.operation().equals(one.operation())
-                            && other.outstanding() == one.outstanding();
-            if (isComparable && (other.groups() == one.groups() || other.groups() == 1)) {
-                double ratio = one.opsPerS() / other.opsPerS();
-                if (other.groups() == one.groups()) {
-                    ratios.put(other.system(), ratio);
-                } else {
-                    ratios.putIfAbsent(other.system(), ratio);
-                }
+        for (Measurement other : beside(one, all)) {
+            if (!other.system().equals(one.system()) && other.opsPerS() > 0) {
+                ratios.put(other.system(), one.opsPerS() / other.opsPerS());
             }
         }
         return ratios;
@@ -66,8 +75,10 @@ final class Comparison {
         return new Measurement(
                 first.system(),
                 first.groups(),
+                first.generator(),
                 first.operation(),
                 first.outstanding(),
+                first.connections(),
                 first.valueBytes(),
                 median(rounds, Measurement::opsPerS),
                 median(rounds, Measurement::p50Us),
@@ -76,13 +87,14 @@ final class Comparison {
                 median(rounds, Measurement::cpuUsPerOp),
                 median(rounds, Measurement::idleCpuPercent),
                 (long) median(rounds, Measurement::rssMib),
+                rounds.stream().mapToLong(Measurement::peakRssMib).max().orElseThrow(),
                 (int) median(rounds, Measurement::threads),
                 rounds.stream().mapToLong(Measurement::errors).sum(),
                 median(rounds, Measurement::startSeconds),
                 ratios);
     }
 
-    private static double median(List<Measurement> rounds, ToDoubleFunction<Measurement> figure) {
+    static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
         double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;

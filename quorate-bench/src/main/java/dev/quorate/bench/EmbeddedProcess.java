@@ -1,142 +1,237 @@
 package dev.quorate.bench;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.bench.BenchResults.Measurement;
+import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 
-/// A system whose three members and load share one process, which `dev.quorate.peers.EmbeddedRun`
-/// runs.
-final class EmbeddedProcess implements Subject {
-    /// Systems with one group only.
+/// A system that `dev.quorate.peers.EmbeddedRun` starts and loads, in a process of its own.
+///
+/// @param kind the system's name there
+/// @param build whose libraries it uses
+/// @param isStore whether it is measured like the servers of the Redis protocol: under a
+///   [RequestMix], and without the CPU time of the load
+record EmbeddedProcess(String system, String kind, QuorateBuild build, boolean isStore)
+        implements Subject {
+    /// Until the JIT compiler has compiled the frequent code.
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
+
     private static final List<String> ONE_GROUP = List.of("aeron", "etcd");
-
     private static final int MEMBERS = 3;
 
-    private final String system;
-    private final Duration warmUp;
+    /// Requests of a workload that the process is given, and repeats.
+    private static final int TRACE_REQUESTS = 1 << 20;
 
-    /// @param figures the words of the line that ended the load
-    private record Result(String operation, int clients, List<String> figures, UsageMeter meter) {}
-
-    EmbeddedProcess(String system) {
-        this(system, LoadPlan.FIRST_WARM_UP);
+    static EmbeddedProcess of(QuorateBuild build) throws IOException {
+        build.peers(); // fails if it is not built
+        return new EmbeddedProcess(build.system(), "quorate", build, false);
     }
 
-    EmbeddedProcess(String system, Duration warmUp) {
-        this.warmUp = warmUp;
-        this.system = system;
+    static EmbeddedProcess peer(String system) {
+        return new EmbeddedProcess(system, system, QuorateBuild.CURRENT, false);
+    }
+
+    static EmbeddedProcess etcdServers() {
+        return new EmbeddedProcess("etcd", "etcd", QuorateBuild.CURRENT, true);
     }
 
     @Override
-    public String system() {
-        return system;
+    public Optional<Program> needs() {
+        return kind.equals("etcd") ? Optional.of(Program.ETCD) : Optional.empty();
     }
 
     @Override
     public boolean hasOneGroup() {
-        return ONE_GROUP.contains(system);
+        return ONE_GROUP.contains(kind);
+    }
+
+    /// Aeron polls, and each group of Ratis and SOFAJRaft sends heartbeats.
+    @Override
+    public boolean isBusyWhenIdle(int groups) {
+        return kind.equals("aeron") || (groups > 1 && List.of("jraft", "ratis").contains(kind));
     }
 
     @Override
-    public List<Measurement> measure(Path home, int groups, LoadPlan plan) throws IOException {
-        long start = System.nanoTime();
-        Files.createDirectories(home);
-        Path errors = home.resolve("errors");
+    public Optional<Duration> warmUp(Optional<Duration> asked) {
+        // of etcd, only the client has a JIT compiler
+        return Optional.of(asked.orElse(WARM_UP).dividedBy(kind.equals("etcd") ? 4 : 1));
+    }
+
+    @Override
+    public Running start(Path home, int groups, DataSet data) throws IOException {
         Process process =
-                new ProcessBuilder(command(home, groups, plan))
-                        .redirectError(errors.toFile())
+                new ProcessBuilder(command(home, groups, data))
+                        .redirectError(home.resolve("errors").toFile())
                         .start();
-        try (BufferedReader output =
-                new BufferedReader(
-                        new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            await("ready", output, errors);
-            double startSeconds = (System.nanoTime() - start) / 1e9;
-            List<Result> results = new ArrayList<>();
-            for (String operation : plan.operations()) {
-                for (int clients : plan.outstanding()) {
-                    UsageMeter meter = new UsageMeter(List.of(process.pid()));
-                    await("begin", output, errors);
-                    meter.begin();
-                    List<String> figures = List.of(await("end", output, errors).split(" ", -1));
-                    meter.end();
-                    results.add(new Result(operation, clients, figures, meter));
-                }
-            }
-            double idle = results.getLast().meter().idleCpuPercent() / MEMBERS;
-            return results.stream()
-                    .map(result -> record(groups, plan, startSeconds, idle, result))
-                    .toList();
-        } finally {
-            process.getOutputStream().close(); // ends it
-            process.onExit().join();
+        Child child = new Child(process, home, data);
+        try {
+            child.await("ready");
+        } catch (IOException | CommandFailure e) {
+            child.stop();
+            throw e;
         }
+        List<Long> pids =
+                isStore
+                        ? process.children().map(ProcessHandle::pid).toList()
+                        : List.of(process.pid());
+        return new Running(pids, MEMBERS, List.of(child), child::stop);
     }
 
-    private Measurement record(
-            int groups, LoadPlan plan, double startSeconds, double idle, Result result) {
-        List<String> figures = result.figures();
-        return new Measurement(
-                system,
-                groups,
-                result.operation(),
-                result.clients(),
-                plan.valueBytes(),
-                Double.parseDouble(figures.get(1)),
-                Double.parseDouble(figures.get(2)),
-                Double.parseDouble(figures.get(3)),
-                Double.parseDouble(figures.get(4)),
-                result.meter().cpuMicros() / Math.max(1, Long.parseLong(figures.get(5))),
-                idle,
-                result.meter().rssMib(),
-                result.meter().threads(),
-                Long.parseLong(figures.get(6)),
-                startSeconds,
-                Map.of());
-    }
-
-    /// Reads up to the line that begins with a word.
-    private String await(String word, BufferedReader output, Path errors) throws IOException {
-        for (String line = output.readLine(); line != null; line = output.readLine()) {
-            if (line.equals(word) || line.startsWith(word + " ")) {
-                return line;
-            }
-        }
-        throw new CommandFailure(system + " ended early: " + Files.readString(errors));
-    }
-
-    private List<String> command(Path home, int groups, LoadPlan plan) {
-        // the `quorate` script says where it is
-        Path module =
-                Path.of(System.getProperty("quorate.command", "quorate"))
-                        .toAbsolutePath()
-                        .resolveSibling("quorate-peers")
-                        .resolve("target");
-        List<String> command = new ArrayList<>();
+    private List<String> command(Path home, int groups, DataSet data) throws IOException {
+        List<String> command = QuorateBuild.environment();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         command.add("-Xmx8g");
         command.add("-cp");
-        command.add(module.resolve("classes") + ":" + module.resolve("lib") + "/*");
+        command.add(
+                String.join(
+                        File.pathSeparator,
+                        copyAdapter(home).toString(),
+                        QuorateBuild.CURRENT.peers().resolve("classes").toString(),
+                        build.peers().resolve("lib") + "/*"));
         command.add("dev.quorate.peers.EmbeddedRun");
-        command.add(system);
+        command.add(kind);
         command.add(home.toString());
         command.add(Integer.toString(groups));
-        command.add(Integer.toString(plan.valueBytes()));
-        command.add(Long.toString(warmUp.toSeconds()));
-        command.add(Integer.toString(plan.seconds()));
-        command.add(String.join(",", plan.outstanding().stream().map(String::valueOf).toList()));
-        command.add(String.join(",", plan.operations()));
+        command.add(Integer.toString(data.valueBytes()));
         return command;
+    }
+
+    /// Every build runs under the load loop of this one, but with its own `QuorateSystem`, the only
+    /// class that calls its libraries.
+    ///
+    /// @return an entry for the class path
+    private Path copyAdapter(Path home) throws IOException {
+        String names = "dev/quorate/peers";
+        Path classes = home.resolve("classes");
+        Path copies = Files.createDirectories(classes.resolve(names));
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(
+                        build.peers().resolve("classes").resolve(names), "QuorateSystem*.class")) {
+            for (Path file : files) {
+                Files.copy(file, copies.resolve(file.getFileName()));
+            }
+        }
+        return classes;
+    }
+
+    /// The running process, which takes one command per line.
+    private final class Child implements LoadTarget {
+        private final Process process;
+        private final Path home;
+        private final DataSet data;
+        private final BufferedReader output;
+
+        Child(Process process, Path home, DataSet data) {
+            this.process = process;
+            this.home = home;
+            this.data = data;
+            output = process.inputReader(StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public String system() {
+            return system;
+        }
+
+        @Override
+        public boolean supports(Load load) {
+            return load.isOwnLoop();
+        }
+
+        @Override
+        public Sample fill(UsageMeter meter, IntConsumer progress) throws IOException {
+            return ask("fill " + data.keys(), meter);
+        }
+
+        @Override
+        public Sample run(Load load, Duration settle, Duration measured, UsageMeter meter)
+                throws IOException {
+            return ask(
+                    "%s %d %d %d %s"
+                            .formatted(
+                                    isStore ? "replay" : "run",
+                                    load.outstanding(),
+                                    settle.toMillis(),
+                                    measured.toMillis(),
+                                    isStore
+                                            ? trace(RequestMix.named(load.operation()))
+                                            : load.operation()),
+                    meter);
+        }
+
+        /// Writes a file of requests: for each a letter for its access, and its key.
+        ///
+        /// @return the name of the file
+        private String trace(RequestMix mix) throws IOException {
+            String name = mix.label() + ".trace";
+            if (Files.notExists(home.resolve(name))) {
+                SplittableRandom random = new SplittableRandom(0);
+                try (DataOutputStream out =
+                        new DataOutputStream(
+                                new BufferedOutputStream(
+                                        Files.newOutputStream(home.resolve(name))))) {
+                    for (int i = 0; i < TRACE_REQUESTS; i++) {
+                        out.writeByte(
+                                switch (mix.nextAccess(random)) {
+                                    case READ -> 'r';
+                                    case WRITE -> 'w';
+                                    case READ_THEN_WRITE -> 'm';
+                                });
+                        out.writeInt(mix.nextKey(data, random));
+                    }
+                }
+            }
+            return name;
+        }
+
+        private Sample ask(String command, UsageMeter meter) throws IOException {
+            BufferedWriter input = process.outputWriter(StandardCharsets.UTF_8);
+            input.write(command + "\n");
+            input.flush();
+            await("begin");
+            meter.begin();
+            String[] figures = await("end").split(" ", -1);
+            meter.end();
+            return new Sample(
+                    Double.parseDouble(figures[1]),
+                    Double.parseDouble(figures[2]),
+                    Double.parseDouble(figures[3]),
+                    Double.parseDouble(figures[4]),
+                    Long.parseLong(figures[5]),
+                    Long.parseLong(figures[6]),
+                    "");
+        }
+
+        /// Reads up to the line that begins with a word.
+        String await(String word) throws IOException {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                if (line.equals(word) || line.startsWith(word + " ")) {
+                    return line;
+                }
+            }
+            throw new CommandFailure(
+                    system + " ended early: " + Files.readString(home.resolve("errors")));
+        }
+
+        void stop() throws IOException {
+            process.getOutputStream().close(); // ends it
+            process.onExit().join();
+            output.close();
+        }
     }
 }

@@ -1,25 +1,31 @@
 package dev.quorate.bench;
 
+import dev.quorate.bench.PipelinedConnection.Request;
+import dev.quorate.bench.RequestMix.Access;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import org.HdrHistogram.Histogram;
 
 /// Requests to a cluster: in a closed loop, in which each client sends its next one when the
 /// previous one is answered, or at a fixed rate. Uses one thread, and sends each request to the
 /// leader of its slot.
 final class LoadLoop implements AutoCloseable {
-    private static final int KEYS = 100_000;
     private static final int SELECT_MILLIS = 100;
-    private static final int BUFFER_BYTES = 1 << 16;
+    private static final Duration PROGRESS = Duration.ofSeconds(10);
+
+    /// Reports of progress without a written key after which filling fails.
+    private static final int STALLS_MAX = 12;
 
     /// Longest pause at a fixed rate.
     private static final long TICK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -29,13 +35,19 @@ final class LoadLoop implements AutoCloseable {
     private final Selector selector;
     private final SlotMap slots;
     private final List<PipelinedConnection> connections = new ArrayList<>();
-    private final boolean reads;
+
+    /// For each node, a connection for each client that has left it. A client that continues on the
+    /// same node so keeps its connection.
+    private final List<Deque<PipelinedConnection>> vacated = new ArrayList<>();
+
+    private final RequestMix mix;
+    private final DataSet data;
     private final int nodes;
-    private int turn;
-    private final Random random;
-    private final byte[] value;
+    private final int[] turns;
+    private final SplittableRandom random;
     private Histogram latency = new Histogram(LATENCY_NANOS_MAX, 3);
     private long errors;
+    private String lastError = "";
     private boolean measuring;
     private boolean slotsMoved;
 
@@ -43,6 +55,9 @@ final class LoadLoop implements AutoCloseable {
     private double intervalNanos;
 
     private double nextNanos;
+
+    /// The next key to write while all are filled; otherwise -1.
+    private int fillKey = -1;
 
     /// The result of a run.
     ///
@@ -57,18 +72,28 @@ final class LoadLoop implements AutoCloseable {
     /// Connects to all nodes.
     ///
     /// @param addresses `host:port` of every node
-    /// @param operation `set` or `get`
-    LoadLoop(List<String> addresses, String operation, LoadPlan plan, long seed)
+    /// @param connectionCount 0 for one per node
+    /// @param waitsForAof whether a write counts only after `WAITAOF`
+    LoadLoop(
+            List<String> addresses,
+            int connectionCount,
+            boolean waitsForAof,
+            RequestMix mix,
+            DataSet data,
+            long seed)
             throws IOException {
-        reads = operation.equals("get");
+        this.mix = mix;
+        this.data = data;
         nodes = addresses.size();
+        turns = new int[nodes];
         selector = Selector.open();
         slots = SlotMap.ask(addresses);
-        random = new Random(seed);
-        value = "v".repeat(plan.valueBytes()).getBytes(StandardCharsets.US_ASCII);
-        for (int i = 0; i < Math.max(nodes, plan.connections()); i++) {
+        random = new SplittableRandom(seed);
+        addresses.forEach(_ -> vacated.add(new ArrayDeque<>()));
+        for (int i = 0; i < Math.max(nodes, connectionCount); i++) {
             connections.add(
-                    new PipelinedConnection(selector, addresses.get(i % nodes), BUFFER_BYTES));
+                    new PipelinedConnection(
+                            selector, addresses.get(i % nodes), i % nodes, waitsForAof));
         }
     }
 
@@ -93,6 +118,42 @@ final class LoadLoop implements AutoCloseable {
         return measure(measured, () -> {}, () -> {});
     }
 
+    /// Writes every key once, and returns when all are acknowledged.
+    ///
+    /// @param progress is given the number of written keys now and then
+    Result fill(int outstanding, IntConsumer progress) throws IOException {
+        fillKey = 0;
+        measuring = true;
+        long start = System.nanoTime();
+        for (int client = 0; client < outstanding; client++) {
+            next(start);
+        }
+        int stalls = 0;
+        while (true) {
+            long before = latency.getTotalCount();
+            loop(System.nanoTime() + PROGRESS.toNanos());
+            if (isFilled()) {
+                return new Result(latency, errors, (System.nanoTime() - start) / 1e9);
+            }
+            stalls = latency.getTotalCount() == before ? stalls + 1 : 0;
+            if (stalls == STALLS_MAX) {
+                throw new IOException(
+                        "no write succeeded for %d s. %s"
+                                .formatted(PROGRESS.toSeconds() * STALLS_MAX, lastError));
+            }
+            progress.accept((int) latency.getTotalCount());
+        }
+    }
+
+    private boolean isFilled() {
+        return fillKey >= 0 && latency.getTotalCount() == data.keys();
+    }
+
+    /// The text of the last refusal; empty for none.
+    String lastError() {
+        return lastError;
+    }
+
     private Result measure(Duration measured, Runnable begun, Runnable ended) throws IOException {
         latency = new Histogram(LATENCY_NANOS_MAX, 3);
         errors = 0;
@@ -108,7 +169,7 @@ final class LoadLoop implements AutoCloseable {
     }
 
     private void loop(long untilNanos) throws IOException {
-        while (System.nanoTime() - untilNanos < 0) {
+        while (System.nanoTime() - untilNanos < 0 && !isFilled()) {
             if (intervalNanos > 0) {
                 sendDue();
             }
@@ -140,17 +201,23 @@ final class LoadLoop implements AutoCloseable {
         }
     }
 
-    private void answered(PipelinedConnection.Request request, String error) {
-        long now = System.nanoTime();
+    private void answered(PipelinedConnection connection, Request request, String error) {
+        vacated.get(connection.node()).push(connection);
         if (!error.isEmpty()) {
             errors++;
+            lastError = error;
             if (error.startsWith("MOVED ")) {
                 slotsMoved |= slots.moved(error);
             }
             // the client retries; its latency counts from the first attempt
-            next(request.startNanos());
+            send(request);
             return;
         }
+        if (request.access() == Access.READ_THEN_WRITE) {
+            send(new Request(request.startNanos(), request.key(), Access.WRITE));
+            return;
+        }
+        long now = System.nanoTime();
         if (measuring) {
             latency.recordValue(Math.min(now - request.startNanos(), LATENCY_NANOS_MAX));
         }
@@ -160,19 +227,32 @@ final class LoadLoop implements AutoCloseable {
     }
 
     private void next(long startNanos) {
-        byte[] name = ("key:" + random.nextInt(KEYS)).getBytes(StandardCharsets.US_ASCII);
-        int slot = KeySlot.of(name);
-        // connection i is one to node i mod nodes; a node's connections take turns
-        int node = slots.nodeOf(slot);
-        int ofNode = (connections.size() - node + nodes - 1) / nodes;
-        turn = (turn + 1) & Integer.MAX_VALUE;
-        PipelinedConnection connection = connections.get(node + turn % ofNode * nodes);
-        PipelinedConnection.Request request = new PipelinedConnection.Request(startNanos, slot);
-        if (reads) {
-            connection.get(request, name);
-        } else {
-            connection.set(request, name, value);
+        if (fillKey < 0) {
+            send(new Request(startNanos, mix.nextKey(data, random), mix.nextAccess(random)));
+        } else if (fillKey < data.keys()) {
+            send(new Request(startNanos, fillKey++, Access.WRITE));
         }
+    }
+
+    private void send(Request request) {
+        byte[] name = DataSet.name(request.key());
+        PipelinedConnection connection = connectionTo(slots.nodeOf(KeySlot.of(name)));
+        if (request.access() == Access.WRITE) {
+            connection.set(request, name, data.value(random));
+        } else {
+            connection.get(request, name);
+        }
+    }
+
+    private PipelinedConnection connectionTo(int node) {
+        PipelinedConnection free = vacated.get(node).poll();
+        if (free != null) {
+            return free;
+        }
+        // connection i is one to node i mod nodes; a node's connections take turns
+        int ofNode = (connections.size() - node + nodes - 1) / nodes;
+        turns[node] = (turns[node] + 1) % ofNode;
+        return connections.get(node + turns[node] * nodes);
     }
 
     @Override

@@ -2,34 +2,33 @@ package dev.quorate.bench;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/// The loads under which every system is measured, one after the other.
+/// How every system is measured.
 ///
-/// @param operations `set` or `get`
-/// @param outstanding numbers of requests in progress
-/// @param connections over which they are spread; 0 for one per node
-/// @param seconds duration of each measurement
+/// @param fill whether all keys are written first
+/// @param warmUp of each system; empty for its default
+/// @param measured duration of each measurement
+/// @param quietMax longest wait for JIT compilation and compaction before idle CPU is measured
+/// @param byThread whether the CPU time of Quorate is also measured for each thread
 record LoadPlan(
-        List<String> operations,
-        List<Integer> outstanding,
-        int connections,
-        int valueBytes,
-        int seconds) {
-    /// Load before the first measurement of an embedded system, until the JIT compiler has compiled
-    /// the frequent code.
-    static final Duration FIRST_WARM_UP = Duration.ofSeconds(30);
-
-    /// The largest load.
-    int most() {
-        return outstanding.stream().mapToInt(Integer::intValue).max().orElse(1);
+        List<Load> loads,
+        DataSet data,
+        Fill fill,
+        Optional<Duration> warmUp,
+        Duration measured,
+        int rounds,
+        Duration quietMax,
+        boolean byThread) {
+    enum Fill {
+        NONE,
+        BEFORE,
+        /// Before the warm-up, and as a result of its own.
+        MEASURED
     }
 
-    /// Load before each other measurement.
-    Duration warmUp() {
-        return Duration.ofSeconds(Math.clamp(seconds / 3L, 1, 10));
-    }
-
-    Duration measured() {
-        return Duration.ofSeconds(seconds);
+    /// Load before each measurement, in which the background work of the previous system ends.
+    Duration settle() {
+        return Duration.ofMillis(Math.min(measured.toMillis() / 4, 10_000));
     }
 }

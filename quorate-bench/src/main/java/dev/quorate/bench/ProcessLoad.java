@@ -1,78 +1,77 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.BenchResults.Measurement;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntConsumer;
 
-/// Measures running servers of the Redis protocol.
-///
-/// @param addresses `host:port` of every node that takes requests
-/// @param pids of all nodes
-/// @param startSeconds how long the servers needed until they were ready
-record ProcessLoad(
-        String system, int groups, List<String> addresses, List<Long> pids, double startSeconds) {
-    private static final Duration WARM_UP_STEP = Duration.ofSeconds(10);
-    private static final int WARM_UP_STEPS_MAX = 15;
+/// Applies loads to running servers of the Redis protocol.
+final class ProcessLoad implements LoadTarget {
+    /// Values in progress while the keys are filled: large batches, but little memory.
+    private static final int FILL_BYTES = 8 << 20;
 
-    /// A step of the warm-up counts as faster from this factor on.
-    private static final double FASTER = 1.05;
+    private static final int FILL_REQUESTS_MAX = 2048;
 
-    List<Measurement> measure(LoadPlan plan) throws IOException {
-        List<Measurement> records = new ArrayList<>();
-        for (String operation : plan.operations()) {
-            warmUp(plan, operation);
-            for (int clients : plan.outstanding()) {
-                records.add(measure(plan, operation, clients));
-            }
-        }
-        return records;
+    /// A server reads only so many requests of one connection ahead.
+    private static final int FILL_CONNECTIONS = 24;
+
+    private final String system;
+    private final List<String> addresses;
+    private final DataSet data;
+    private final boolean waitsForAof;
+    private final RedisBenchmark redisBenchmark;
+
+    /// Differs between the runs, so that a run does not read what the last one left in the caches.
+    private long seed;
+
+    /// @param addresses `host:port` of every node that takes requests
+    /// @param waitsForAof whether a write counts only after `WAITAOF`
+    ProcessLoad(String system, List<String> addresses, DataSet data, boolean waitsForAof) {
+        this.system = system;
+        this.addresses = addresses;
+        this.data = data;
+        this.waitsForAof = waitsForAof;
+        redisBenchmark = new RedisBenchmark(addresses, data);
     }
 
-    /// Applies the largest load until two steps were not faster than the best one before: the JIT
-    /// compilers of three nodes need minutes if they share two processors with the load.
-    ///
-    /// @return the most requests per second of a step
-    double warmUp(LoadPlan plan, String operation) throws IOException {
-        double best = 0;
-        int notFaster = 0;
-        for (int step = 0; step < WARM_UP_STEPS_MAX && notFaster < 2; step++) {
-            try (LoadLoop loop = new LoadLoop(addresses, operation, plan, 0)) {
-                double now =
-                        loop.run(plan.most(), Duration.ZERO, WARM_UP_STEP, () -> {}, () -> {})
-                                .opsPerSecond();
-                notFaster += now < best * FASTER ? 1 : 0;
-                best = Math.max(best, now);
-            }
-        }
-        return best;
+    @Override
+    public String system() {
+        return system;
     }
 
-    private Measurement measure(LoadPlan plan, String operation, int clients) throws IOException {
-        UsageMeter meter = new UsageMeter(pids);
-        LoadLoop.Result result;
-        try (LoadLoop loop = new LoadLoop(addresses, operation, plan, clients)) {
-            result = loop.run(clients, plan.warmUp(), plan.measured(), meter::begin, meter::end);
+    @Override
+    public boolean supports(Load load) {
+        return load.isOwnLoop() || !waitsForAof;
+    }
+
+    @Override
+    public Sample fill(UsageMeter meter, IntConsumer progress) throws IOException {
+        try (LoadLoop loop = connect(RequestMix.SET, FILL_CONNECTIONS)) {
+            meter.begin();
+            LoadLoop.Result result =
+                    loop.fill(
+                            Math.min(FILL_BYTES / data.valueBytes(), FILL_REQUESTS_MAX), progress);
+            meter.end();
+            return Sample.of(result, loop.lastError());
         }
-        long count = Math.max(1, result.latency().getTotalCount());
-        return new Measurement(
-                system,
-                groups,
-                operation,
-                clients,
-                plan.valueBytes(),
-                result.opsPerSecond(),
-                result.latency().getValueAtPercentile(50) / 1e3,
-                result.latency().getValueAtPercentile(99) / 1e3,
-                result.latency().getValueAtPercentile(99.9) / 1e3,
-                meter.cpuMicros() / count,
-                meter.idleCpuPercent() / pids.size(),
-                meter.rssMib(),
-                meter.threads(),
-                result.errors(),
-                startSeconds,
-                Map.of());
+    }
+
+    @Override
+    public Sample run(Load load, Duration settle, Duration measured, UsageMeter meter)
+            throws IOException {
+        if (!load.isOwnLoop()) {
+            UsageMeter.pause(settle);
+            return redisBenchmark.run(load, measured, meter);
+        }
+        try (LoadLoop loop = connect(RequestMix.named(load.operation()), load.connections())) {
+            LoadLoop.Result result =
+                    loop.run(load.outstanding(), settle, measured, meter::begin, meter::end);
+            return Sample.of(result, loop.lastError());
+        }
+    }
+
+    /// @param connections 0 for one per node
+    LoadLoop connect(RequestMix mix, int connections) throws IOException {
+        return new LoadLoop(addresses, connections, waitsForAof, mix, data, seed++);
     }
 }

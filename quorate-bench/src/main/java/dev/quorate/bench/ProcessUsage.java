@@ -9,8 +9,9 @@ import java.util.List;
 ///
 /// @param cpuMicros processor time of all processes since their start, in microseconds
 /// @param rssBytes resident memory of the largest process
+/// @param peakRssBytes the most resident memory that one of them has had
 /// @param threads threads of the process with the most
-record ProcessUsage(long cpuMicros, long rssBytes, int threads) {
+record ProcessUsage(long cpuMicros, long rssBytes, long peakRssBytes, int threads) {
     /// A clock tick is 10 ms on every Linux that runs Java.
     private static final long MICROS_PER_TICK = 10_000;
 
@@ -21,6 +22,7 @@ record ProcessUsage(long cpuMicros, long rssBytes, int threads) {
     static ProcessUsage of(List<Long> pids) throws IOException {
         long cpuMicros = 0;
         long rssBytes = 0;
+        long peakRssBytes = 0;
         int threads = 0;
         for (long pid : pids) {
             Path proc = Path.of("/proc", Long.toString(pid));
@@ -31,14 +33,19 @@ record ProcessUsage(long cpuMicros, long rssBytes, int threads) {
                     (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME]))
                             * MICROS_PER_TICK;
             for (String line : Files.readAllLines(proc.resolve("status"))) {
-                String digits = line.replaceAll("\\D", "");
                 if (line.startsWith("VmRSS:")) {
-                    rssBytes = Math.max(rssBytes, Long.parseLong(digits) * 1024);
+                    rssBytes = Math.max(rssBytes, number(line) * 1024);
+                } else if (line.startsWith("VmHWM:")) {
+                    peakRssBytes = Math.max(peakRssBytes, number(line) * 1024);
                 } else if (line.startsWith("Threads:")) {
-                    threads = Math.max(threads, Integer.parseInt(digits));
+                    threads = Math.max(threads, (int) number(line));
                 }
             }
         }
-        return new ProcessUsage(cpuMicros, rssBytes, threads);
+        return new ProcessUsage(cpuMicros, rssBytes, peakRssBytes, threads);
+    }
+
+    private static long number(String line) {
+        return Long.parseLong(line.replaceAll("\\D", ""));
     }
 }

@@ -2,33 +2,65 @@ package dev.quorate.bench;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
-import dev.quorate.bench.BenchResults.Measurement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// `redis-server`, which forces its log before each reply: alone, or with two replicas in a chain.
-/// It replicates asynchronously: a reply promises nothing about the replicas.
-final class RedisProcesses implements Subject {
+/// Servers of Redis or Valkey, which fsync their logs before each reply.
+record RedisProcesses(String system, Program program, Replication replication) implements Subject {
     private static final int POLLS_MAX = 600;
-    private static final int POLL_MILLIS = 50;
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Pattern VERSION = Pattern.compile(" v=(\\d+)\\.(\\d+)");
 
-    private final int servers;
-
-    private RedisProcesses(int servers) {
-        this.servers = servers;
+    enum Replication {
+        NONE,
+        /// Two replicas in a chain. A reply promises nothing about them.
+        CHAIN,
+        /// Two replicas of the primary. A write counts when the primary and one of them have
+        /// fsynced it. Unlike a consensus protocol, this does not make a failover safe.
+        ///
+        /// When all clients wait, as a single one does, the next report of an fsync can take up to
+        /// a second.
+        WAITAOF
     }
 
-    static List<Subject> aloneAndChained() {
-        return List.of(new RedisProcesses(1), new RedisProcesses(3));
+    static RedisProcesses alone() {
+        return new RedisProcesses("redis", Program.REDIS_SERVER, Replication.NONE);
+    }
+
+    static RedisProcesses chained() {
+        return new RedisProcesses("redis-chain", Program.REDIS_SERVER, Replication.CHAIN);
+    }
+
+    /// Valkey, or else a Redis that has `WAITAOF`.
+    static RedisProcesses waitingForAof() throws IOException {
+        boolean usesRedis =
+                !Program.VALKEY_SERVER.isInstalled()
+                        && Program.REDIS_SERVER.isInstalled()
+                        && hasWaitAof(Program.REDIS_SERVER.version());
+        return usesRedis
+                ? new RedisProcesses("redis-waitaof", Program.REDIS_SERVER, Replication.WAITAOF)
+                : new RedisProcesses("valkey-waitaof", Program.VALKEY_SERVER, Replication.WAITAOF);
+    }
+
+    /// The command came with 7.2.
+    static boolean hasWaitAof(String versionLine) {
+        Matcher version = VERSION.matcher(versionLine);
+        return version.find()
+                && Integer.parseInt(version.group(1)) * 100 + Integer.parseInt(version.group(2))
+                        >= 702;
     }
 
     @Override
-    public String system() {
-        return servers == 1 ? "redis" : "redis-chain";
+    public Optional<Program> needs() {
+        return Optional.of(program);
     }
 
     @Override
@@ -37,68 +69,79 @@ final class RedisProcesses implements Subject {
     }
 
     @Override
-    public List<Measurement> measure(Path home, int groups, LoadPlan plan) throws IOException {
+    public Optional<Duration> warmUp(Optional<Duration> asked) {
+        return Optional.of(Duration.ZERO); // no JIT compiler
+    }
+
+    @Override
+    public Running start(Path home, int groups, DataSet data) throws IOException {
         FreePorts ports = new FreePorts(new Random());
         List<Process> processes = new ArrayList<>();
         List<Integer> started = new ArrayList<>();
-        long start = System.nanoTime();
         try {
-            for (int server = 0; server < servers; server++) {
+            for (int server = 0; server < (replication == Replication.NONE ? 1 : 3); server++) {
                 int port = ports.any();
                 Path directory = Files.createDirectories(home.resolve("redis-" + server));
                 processes.add(start(directory, port, started));
                 started.add(port);
-                awaitReady(port, server > 0, directory);
+                awaitReady(processes.getLast(), port, server > 0, directory);
             }
-            return new ProcessLoad(
-                            system(),
-                            1,
-                            List.of("127.0.0.1:" + started.getFirst()),
-                            processes.stream().map(Process::pid).toList(),
-                            (System.nanoTime() - start) / 1e9)
-                    .measure(plan);
-        } finally {
-            processes.forEach(Process::destroy);
-            processes.forEach(process -> process.onExit().join());
+        } catch (IOException | CommandFailure e) {
+            stop(processes);
+            throw e;
         }
+        List<String> primary = List.of("127.0.0.1:" + started.getFirst());
+        return new Running(
+                processes.stream().map(Process::pid).toList(),
+                processes.size(),
+                List.of(new ProcessLoad(system, primary, data, replication == Replication.WAITAOF)),
+                () -> stop(processes));
     }
 
-    private static Process start(Path directory, int port, List<Integer> before)
-            throws IOException {
-        List<String> command = new ArrayList<>(List.of("redis-server", "--bind", "127.0.0.1"));
+    private Process start(Path directory, int port, List<Integer> before) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program.command(), "--bind", "127.0.0.1"));
         command.addAll(List.of("--port", Integer.toString(port), "--dir", directory.toString()));
         command.addAll(List.of("--appendonly", "yes", "--appendfsync", "always", "--save", ""));
         command.addAll(List.of("--repl-diskless-sync-delay", "0"));
         if (!before.isEmpty()) {
-            command.addAll(List.of("--replicaof", "127.0.0.1", before.getLast().toString()));
+            int primary = replication == Replication.CHAIN ? before.getLast() : before.getFirst();
+            command.addAll(List.of("--replicaof", "127.0.0.1", Integer.toString(primary)));
         }
-        try {
-            return new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(directory.resolve("output").toFile())
-                    .start();
-        } catch (IOException e) {
-            throw new CommandFailure(
-                    "redis-server does not start (%s). Install it, for example: apt-get install redis-server"
-                            .formatted(e.getMessage()));
-        }
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
     }
 
-    private static void awaitReady(int port, boolean isReplica, Path directory) throws IOException {
-        String expected = isReplica ? "master_link_status:up" : "role:master";
-        for (int poll = 0; poll < POLLS_MAX; poll++) {
+    private void awaitReady(Process process, int port, boolean isReplica, Path directory)
+            throws IOException {
+        List<String> expected =
+                List.of(
+                        "process_id:" + process.pid(),
+                        isReplica ? "master_link_status:up" : "role:master",
+                        "aof_rewrite_in_progress:0");
+        for (int poll = 0; poll < POLLS_MAX && process.isAlive(); poll++) {
             try {
-                Object reply = RespRequest.send("127.0.0.1:" + port, "INFO replication");
-                if (reply.toString().contains(expected)) {
+                Object reply = RespRequest.send("127.0.0.1:" + port, "INFO");
+                if (reply.toString().lines().toList().containsAll(expected)) {
                     return;
                 }
             } catch (IOException e) {
                 // it is starting
             }
-            UsageMeter.pause(java.time.Duration.ofMillis(POLL_MILLIS));
+            UsageMeter.pause(POLL);
         }
         throw new CommandFailure(
-                "redis-server was not ready in time: "
+                program.command()
+                        + " did not start: "
                         + Files.readString(directory.resolve("output")));
+    }
+
+    private static void stop(List<Process> processes) {
+        // a primary that is asked to stop waits for its replicas
+        for (Process process : processes.reversed()) {
+            process.destroy();
+            process.onExit().join();
+        }
     }
 }

@@ -5,62 +5,106 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Draws the requests per second of all systems as horizontal bars, one block for each load.
+/// Draws the requests per second of all systems as horizontal bars, in a grid with one panel for
+/// each load. Each panel has its own scale.
 final class ResultChart {
-    private static final int WIDTH = 720;
-    private static final int LABELS = 110;
-    private static final int FIGURES = 90;
-    private static final int BAR = 18;
-    private static final int GAP = 6;
-    private static final int TITLE = 34;
+    private static final int COLUMNS = 3;
+    private static final int PANEL = 320;
+    private static final int LABELS = 104;
+    private static final int FIGURES = 84;
+    private static final int BAR = 15;
+    private static final int GAP = 5;
+    private static final int TITLE = 54;
 
     private ResultChart() {}
+
+    /// @param first the result that names the load
+    private record Panel(Measurement first, List<Measurement> bars) {}
 
     /// The chart as SVG, which is readable on a light and a dark page.
     static String svg(List<Measurement> records) {
         List<String> lines = new ArrayList<>();
         int y = 0;
-        String load = "";
-        for (Measurement record : records) {
-            String title = title(record);
-            if (!title.equals(load)) {
-                load = title;
-                y += TITLE;
-                lines.add(text(0, y - GAP - 4, "start", "bold", title));
+        int width = PANEL;
+        for (List<Panel> row : rows(records)) {
+            for (int column = 0; column < row.size(); column++) {
+                lines.addAll(draw(row.get(column), column * PANEL, y));
             }
-            String now = load;
-            double most =
-                    records.stream()
-                            .filter(one -> title(one).equals(now))
-                            .mapToDouble(Measurement::opsPerS)
-                            .max()
-                            .orElse(1);
-            int length = (int) ((WIDTH - LABELS - FIGURES) * record.opsPerS() / most);
-            int middle = y + BAR - 5;
-            lines.add(text(LABELS - 8, middle, "end", "normal", record.system()));
+            int bars = row.stream().mapToInt(panel -> panel.bars().size()).max().orElseThrow();
+            y += TITLE + bars * (BAR + GAP);
+            width = Math.max(width, row.size() * PANEL);
+        }
+        return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" font-size=\"12\" fill=\"#6e7781\">%n%s%n</svg>%n"
+                .formatted(width, y, width, y, String.join("\n", lines));
+    }
+
+    /// A row has the panels of one generator only: their figures compare, the others do not.
+    private static List<List<Panel>> rows(List<Measurement> records) {
+        List<List<Panel>> rows = new ArrayList<>();
+        List<List<Measurement>> drawn = new ArrayList<>();
+        for (Measurement record : records) {
+            List<Measurement> bars = Comparison.beside(record, records);
+            if (ResultTable.isQuorate(record.system()) && !drawn.contains(bars)) {
+                drawn.add(bars);
+                if (rows.isEmpty()
+                        || rows.getLast().size() == COLUMNS
+                        || !rows.getLast()
+                                .getLast()
+                                .first()
+                                .generator()
+                                .equals(record.generator())) {
+                    rows.add(new ArrayList<>());
+                }
+                rows.getLast().add(new Panel(record, bars));
+            }
+        }
+        return rows;
+    }
+
+    private static List<String> draw(Panel panel, int x, int top) {
+        List<String> lines = new ArrayList<>();
+        lines.add(text(x, top + TITLE - 26, "start", "bold", title(panel.first())));
+        lines.add(text(x, top + TITLE - 10, "start", "normal", subtitle(panel.first().load())));
+        double most = panel.bars().stream().mapToDouble(Measurement::opsPerS).max().orElse(1);
+        int y = top + TITLE;
+        for (Measurement record : panel.bars()) {
+            int length = Math.max(1, (int) ((PANEL - LABELS - FIGURES) * record.opsPerS() / most));
+            int middle = y + BAR - 3;
+            lines.add(text(x + LABELS - 6, middle, "end", "normal", record.system()));
             lines.add(
                     "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>"
-                            .formatted(
-                                    LABELS,
-                                    y,
-                                    Math.max(1, length),
-                                    BAR,
-                                    record.system().equals("quorate") ? "#2f81f7" : "#8b949e"));
-            String figure = "%,.0f/s".formatted(record.opsPerS());
-            lines.add(text(LABELS + length + 6, middle, "start", "normal", figure));
+                            .formatted(x + LABELS, y, length, BAR, colour(record.system())));
+            String figure = String.format(Locale.ROOT, "%,.0f/s", record.opsPerS());
+            lines.add(text(x + LABELS + length + 5, middle, "start", "normal", figure));
             y += BAR + GAP;
         }
-        return "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" font-size=\"13\" fill=\"#6e7781\">%n%s%n</svg>%n"
-                .formatted(WIDTH, y, String.join("\n", lines));
+        return lines;
+    }
+
+    private static String colour(String system) {
+        if (ResultTable.isQuorate(system)) {
+            return "#2f81f7";
+        }
+        return system.startsWith("baseline") ? "#9ec5fe" : "#8b949e";
     }
 
     private static String title(Measurement record) {
-        return "%s, %d in progress, %d group%s"
+        return "%s, %s%d group%s"
                 .formatted(
                         record.operation().toUpperCase(Locale.ROOT),
-                        record.outstanding(),
+                        record.outstanding() == 0 ? "" : record.outstanding() + " in progress, ",
                         record.groups(),
                         record.groups() == 1 ? "" : "s");
+    }
+
+    private static String subtitle(Load load) {
+        if (!load.isOwnLoop()) {
+            return "redis-benchmark -c "
+                    + load.connections()
+                    + (load.pipeline() > 1 ? " -P " + load.pipeline() : "");
+        }
+        return "quorate bench"
+                + (load.connections() > 1 ? ", " + load.connections() + " connections" : "");
     }
 
     private static String text(int x, int y, String anchor, String weight, String text) {

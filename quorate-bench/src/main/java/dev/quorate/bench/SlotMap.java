@@ -58,6 +58,11 @@ final class SlotMap {
         return nodeOfSlot[slot];
     }
 
+    /// Number of slots that a node serves.
+    long slotsOf(int node) {
+        return Arrays.stream(nodeOfSlot).filter(owner -> owner == node).count();
+    }
+
     /// Applies a `MOVED slot host:port` reply; ignores one with an unknown address.
     ///
     /// @return whether the map named another node, so that more slots may have moved

@@ -68,13 +68,19 @@ public final class SteadyLoadBench extends ClusterBench {
     void measure(List<ReadyFile.Node> nodes) throws IOException {
         List<String> addresses = nodes.stream().map(ReadyFile.Node::redis).toList();
         List<Long> pids = nodes.stream().map(ReadyFile.Node::pid).toList();
-        LoadPlan plan = new LoadPlan(List.of("set"), List.of(outstanding), 0, valueBytes, 1);
-        double most = new ProcessLoad("quorate", groups(), addresses, pids, 0).warmUp(plan, "set");
+        ProcessLoad cluster =
+                new ProcessLoad(
+                        "quorate", addresses, new DataSet(DataSet.DEFAULT_KEYS, valueBytes), false);
+        Load load = new Load(Load.LOOP, RequestMix.SET.label(), outstanding, 0);
+        double most =
+                WarmUp.untilSteady(time ->
+                        cluster.run(load, Duration.ZERO, time, new UsageMeter(List.of()))
+                                .opsPerS());
         double perSecond = most * loadPercent / 100;
         say("most: %.0f writes/s; now %.0f per second".formatted(most, perSecond));
         say("minute  writes/s   p50 us   p99 us p99.9 us   max us  rss MiB  errors");
         Histogram total = new Histogram(3);
-        try (LoadLoop loop = new LoadLoop(addresses, "set", plan, 0)) {
+        try (LoadLoop loop = cluster.connect(RequestMix.SET, 0)) {
             for (int minute = 1; minute <= minutes; minute++) {
                 LoadLoop.Result result = loop.runAt(perSecond, STEP);
                 total.add(result.latency());

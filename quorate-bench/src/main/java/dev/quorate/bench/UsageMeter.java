@@ -8,20 +8,22 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Measures the resources that processes and their children use, under load and idle.
+/// Measures the resources that processes and their children use during a time.
 final class UsageMeter {
-    private static final Duration IDLE = Duration.ofSeconds(5);
-
-    /// Time in which the last requests of a load end.
-    private static final Duration SETTLE = Duration.ofSeconds(1);
-
-    private static final ProcessUsage NONE = new ProcessUsage(0, 0, 0);
+    private static final ProcessUsage NONE = new ProcessUsage(0, 0, 0, 0);
 
     private final List<Long> pids;
+    private final boolean byThread;
+    private ThreadTimes threadTimes = ThreadTimes.NONE;
     private ProcessUsage begun = NONE;
     private ProcessUsage ended = NONE;
 
     UsageMeter(List<Long> pids) {
+        this(pids, false);
+    }
+
+    private UsageMeter(List<Long> pids, boolean byThread) {
+        this.byThread = byThread;
         this.pids =
                 pids.stream()
                         .flatMap(pid ->
@@ -33,14 +35,21 @@ final class UsageMeter {
                         .toList();
     }
 
+    /// A meter that also reads [#threadTimes], which delays the load by some milliseconds.
+    static UsageMeter byThread(List<Long> pids) {
+        return new UsageMeter(pids, true);
+    }
+
     /// The load begins.
     void begin() {
+        threadTimes = readThreads();
         begun = usage();
     }
 
     /// The load ends.
     void end() {
         ended = usage();
+        threadTimes = readThreads().since(threadTimes);
     }
 
     /// Processor time of all processes during the load.
@@ -52,19 +61,25 @@ final class UsageMeter {
         return ended.rssBytes() >> 20;
     }
 
+    long peakRssMib() {
+        return ended.peakRssBytes() >> 20;
+    }
+
     int threads() {
         return ended.threads();
     }
 
-    /// Processor time of all processes from now on without load, in percent of one processor. Takes
-    /// some seconds.
-    double idleCpuPercent() {
-        pause(SETTLE);
-        long beforeMicros = usage().cpuMicros();
-        long start = System.nanoTime();
-        pause(IDLE);
-        double micros = (System.nanoTime() - start) / 1e3;
-        return (usage().cpuMicros() - beforeMicros) / micros * 100;
+    /// Processor time of each thread during the load.
+    ThreadTimes threadTimes() {
+        return threadTimes;
+    }
+
+    private ThreadTimes readThreads() {
+        try {
+            return byThread ? ThreadTimes.read(pids) : ThreadTimes.NONE;
+        } catch (IOException e) {
+            throw new UncheckedIOException("a node ended during the benchmark", e);
+        }
     }
 
     private ProcessUsage usage() {

@@ -53,8 +53,79 @@ class ComparisonTest {
                 .contains("WRITE, 64 in progress, 16 groups", ">quorate<", ">12,345/s<", ">jraft<");
     }
 
+    @Test
+    void anEvenNumberOfRoundsHasTheMeanOfTheMiddleOnes() {
+        assertThat(Comparison.<Integer>median(List.of(9, 1, 2, 4), value -> value)).isEqualTo(3);
+    }
+
+    @Test
+    void everySecondRoundRunsBackwards() {
+        assertThat(Comparison.alternating(List.of("a", "b"), 3))
+                .containsExactly("a", "b", "b", "a", "a", "b");
+    }
+
+    @Test
+    void loadsOfDifferentGeneratorsAreNotCompared() {
+        Measurement other =
+                new Sample(50, 1, 2, 3, 1, 0, "")
+                        .measurement(
+                                "redis",
+                                1,
+                                new Load(Load.REDIS_BENCHMARK, "write", 64, 0),
+                                128,
+                                new UsageMeter(List.of()));
+
+        assertThat(Comparison.of(List.of(measured("quorate", 1, 100), other)))
+                .allMatch(one -> one.ratios().isEmpty());
+    }
+
+    @Test
+    void aSystemWithoutAResultHasNoRatio() {
+        List<Measurement> result =
+                Comparison.of(List.of(measured("quorate", 1, 100), measured("redis", 1, 0)));
+
+        assertThat(result.getFirst().ratios()).isEmpty();
+    }
+
+    @Test
+    void bothPortsAndSystemsWithOneGroupShareOnePanel() {
+        String svg =
+                ResultChart.svg(
+                        List.of(
+                                measured("quorate", 16, 3),
+                                measured("quorate-plain", 16, 2),
+                                measured("etcd", 1, 1)));
+
+        assertThat(svg).containsOnlyOnce("in progress").containsOnlyOnce(">etcd<");
+    }
+
+    @Test
+    void theBusiestThreadOtherThanTheJitCompilerSetsTheCeiling() {
+        ThreadTimes times =
+                new ThreadTimes(
+                        Map.of(
+                                new ThreadTimes.Task(7, 1, ThreadKind.of("quorate-reactor")),
+                                        5_000_000L,
+                                new ThreadTimes.Task(7, 2, ThreadKind.of("quorate-apply-0")),
+                                        4_000_000L,
+                                new ThreadTimes.Task(7, 3, ThreadKind.of("quorate-apply-1")),
+                                        3_000_000L,
+                                new ThreadTimes.Task(7, 4, ThreadKind.of("C2 CompilerThre")),
+                                        9_000_000L));
+        ThreadProfile round =
+                new ThreadProfile(
+                        "quorate", 16, new Load(Load.LOOP, "set", 1, 0), List.of(7L), times, 1_000);
+
+        assertThat(round.plus(round).lines())
+                .anyMatch(line -> line.matches(" +1 apply lanes +2 +7.00 +4.00 +250000"))
+                .last()
+                .asString()
+                .contains("200000 requests/s", "(reactor) of node 1");
+    }
+
     private static Measurement measured(String system, int groups, double opsPerS) {
         return new Measurement(
-                system, groups, "write", 64, 128, opsPerS, 1, 2, 3, 4, 5, 6, 7, 0, 8, Map.of());
+                system, groups, Load.LOOP, "write", 64, 0, 128, opsPerS, 1, 2, 3, 4, 5, 6, 6, 7, 0,
+                8, Map.of());
     }
 }

@@ -2,6 +2,8 @@ package dev.quorate.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.bench.PipelinedConnection.Request;
+import dev.quorate.bench.RequestMix.Access;
 import dev.quorate.types.KeySlot;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,9 +12,14 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.Selector;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /// The load follows the cluster, counts what was acknowledged and nothing else.
 class LoadLoopTest {
     private static final Duration SHORT = Duration.ofMillis(200);
-    private static final LoadPlan PLAN = new LoadPlan(List.of("set"), List.of(4), 6, 16, 1);
+    private static final DataSet DATA = new DataSet(500, 16);
 
     /// Two nodes of which the first moves everything to the second.
     private static final class Nodes implements AutoCloseable {
@@ -29,6 +36,7 @@ class LoadLoopTest {
         private final ServerSocket second = open();
         private volatile ServerSocket owner = first;
         private final AtomicInteger written = new AtomicInteger();
+        private final Set<String> keys = ConcurrentHashMap.newKeySet();
         private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
         private static ServerSocket open() {
@@ -71,6 +79,9 @@ class LoadLoopTest {
                     } else if (line.startsWith("key:")) {
                         int slot = KeySlot.of(line.getBytes(StandardCharsets.US_ASCII));
                         written.addAndGet(counts ? 1 : 0);
+                        if (counts) {
+                            keys.add(line);
+                        }
                         reply = answer.formatted(slot);
                         owner = second;
                     }
@@ -97,7 +108,7 @@ class LoadLoopTest {
     @Test
     void movedWritesGoToWhereTheyBelongAndCountOnce() throws IOException {
         try (Nodes nodes = new Nodes();
-                LoadLoop loop = new LoadLoop(nodes.start(), "set", PLAN, 1)) {
+                LoadLoop loop = new LoadLoop(nodes.start(), 6, false, RequestMix.SET, DATA, 1)) {
             AtomicInteger looks = new AtomicInteger();
             LoadLoop.Result result =
                     loop.run(4, SHORT, SHORT, looks::incrementAndGet, looks::incrementAndGet);
@@ -115,7 +126,7 @@ class LoadLoopTest {
     @Test
     void aFixedRateIsKept() throws IOException {
         try (Nodes nodes = new Nodes();
-                LoadLoop loop = new LoadLoop(nodes.start(), "set", PLAN, 1)) {
+                LoadLoop loop = new LoadLoop(nodes.start(), 6, false, RequestMix.SET, DATA, 1)) {
             double seconds = 0;
             long count = 0;
             for (int i = 0; i < 2; i++) {
@@ -125,6 +136,56 @@ class LoadLoopTest {
             }
 
             assertThat(count).isPositive().isLessThanOrEqualTo(2 + (long) (1_000 * seconds));
+        }
+    }
+
+    @Test
+    void fillingWritesEveryKeyOnceAlthoughSomeAreRefused() throws IOException {
+        try (Nodes nodes = new Nodes();
+                LoadLoop loop = new LoadLoop(nodes.start(), 6, false, RequestMix.SET, DATA, 1)) {
+            LoadLoop.Result result = loop.fill(8, _ -> {});
+
+            assertThat(result.errors()).isPositive();
+            assertThat(loop.lastError()).startsWith("MOVED");
+            assertThat(nodes.written).hasValue(DATA.keys());
+            assertThat(nodes.keys).hasSize(DATA.keys());
+        }
+    }
+
+    @Test
+    void writesThatAreSentTogetherCountOnlyAfterOneWaitaof() throws IOException {
+        try (ServerSocket server = Nodes.open();
+                Selector selector = Selector.open();
+                PipelinedConnection connection =
+                        new PipelinedConnection(
+                                selector, "127.0.0.1:" + server.getLocalPort(), 0, true);
+                Socket client = server.accept()) {
+            for (int key = 0; key < 2; key++) {
+                connection.set(
+                        new Request(0, key, Access.WRITE),
+                        DataSet.name(key),
+                        ByteBuffer.allocate(1));
+            }
+            connection.get(new Request(0, 2, Access.READ), DataSet.name(2));
+            connection.flush();
+            for (int command = 0; command < 3; command++) {
+                RespRequest.reply(client.getInputStream());
+            }
+            assertThat(RespRequest.reply(client.getInputStream()))
+                    .isEqualTo(List.of("WAITAOF", "1", "1", "0"));
+
+            List<Integer> answered = new ArrayList<>();
+            String large = "$20000\r\n" + "v".repeat(20_000) + "\r\n";
+            for (String replies : List.of("+OK\r\n+OK\r\n" + large + "*2\r\n:1\r\n", ":1\r\n")) {
+                int before = answered.size();
+                client.getOutputStream().write(replies.getBytes(StandardCharsets.US_ASCII));
+                while (answered.size() == before) {
+                    selector.select();
+                    selector.selectedKeys().clear();
+                    connection.read((_, request, _) -> answered.add(request.key()));
+                }
+                assertThat(answered).isEqualTo(before == 0 ? List.of(2) : List.of(2, 0, 1));
+            }
         }
     }
 

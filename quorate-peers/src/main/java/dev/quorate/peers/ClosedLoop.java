@@ -8,8 +8,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a constant number of requests in progress, spread evenly over all groups.
 final class ClosedLoop {
@@ -18,8 +20,7 @@ final class ClosedLoop {
 
     private static final int DRAIN_SECONDS = 10;
 
-    private final PeerSystem system;
-    private final PeerLoad load;
+    private final Requests requests;
     private final int groups;
     private final int outstanding;
     private final byte[] payload;
@@ -33,9 +34,14 @@ final class ClosedLoop {
     /// @param latency in nanoseconds, of the successful writes
     record Result(Histogram latency, long errors, double seconds) {}
 
-    ClosedLoop(PeerSystem system, PeerLoad load, int groups, int outstanding, int payloadBytes) {
-        this.system = system;
-        this.load = load;
+    /// What the clients do.
+    interface Requests {
+        /// Starts one request; see [PeerSystem#write].
+        void start(int group, byte[] payload, Consumer<@Nullable Throwable> done);
+    }
+
+    ClosedLoop(Requests requests, int groups, int outstanding, int payloadBytes) {
+        this.requests = requests;
         this.groups = groups;
         this.outstanding = outstanding;
         payload = new byte[payloadBytes];
@@ -80,8 +86,7 @@ final class ClosedLoop {
     private void write() {
         int group = Math.floorMod(next.getAndIncrement(), groups);
         long start = System.nanoTime();
-        load.start(
-                system,
+        requests.start(
                 group,
                 payload,
                 error -> {

@@ -1,22 +1,30 @@
 package dev.quorate.peers;
 
+import com.google.common.base.Throwables;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-/// Runs one system in this process and measures writes, for `quorate bench --embedded`, which reads
-/// the output: `ready`, then for each load `begin` and `end WRITES/S P50 P99 P99.9 WRITES ERRORS`,
-/// latencies in microseconds. Then the system stays idle until the standard input ends.
+/// Runs one system in this process for `quorate bench`. Prints `ready`, and then obeys one command
+/// per line of the standard input until that ends. In between the system is idle.
+///
+/// ```
+/// run    CLIENTS SETTLE_MS MEASURED_MS LOAD    a PeerLoad
+/// replay CLIENTS SETTLE_MS MEASURED_MS FILE    etcd: a TraceReplay of a file in the directory
+/// fill   KEYS                                  etcd: writes the keys
+/// ```
+///
+/// Each prints `begin` and `end REQUESTS/S P50 P99 P99.9 REQUESTS ERRORS`, latencies in
+/// microseconds.
 public final class EmbeddedRun {
-    private static final Duration WARM_UP = Duration.ofSeconds(2);
     private static final PrintWriter OUTPUT =
             new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
 
@@ -53,37 +61,52 @@ public final class EmbeddedRun {
 
     private EmbeddedRun() {}
 
-    /// Arguments: system, directory, number of groups, bytes of a payload, seconds of the first
-    /// warm-up, seconds of each measurement, and with commas the numbers of requests in progress
-    /// and the [PeerLoad]s.
+    /// Arguments: system, directory, number of groups, bytes of a payload.
     public static void main(String[] args) throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(EmbeddedRun::killChildren));
-        int groups = Integer.parseInt(args[2]);
-        List<PeerLoad> kinds = Stream.of(args[7].split(",", -1)).map(PeerLoad::named).toList();
-        int payloadBytes = Integer.parseInt(args[3]);
-        Duration measured = Duration.ofSeconds(Long.parseLong(args[5]));
-        List<Integer> loads = Stream.of(args[6].split(",", -1)).map(Integer::valueOf).toList();
-        PeerSystem system =
-                Kind.valueOf(args[0].toUpperCase(Locale.ROOT))
-                        .start(new Setup(Path.of(args[1]), groups));
-        say("ready");
-        int most = loads.stream().mapToInt(Integer::intValue).max().orElse(1);
-        new ClosedLoop(system, kinds.getFirst(), groups, most, payloadBytes)
-                .run(Duration.ofSeconds(Long.parseLong(args[4])), Duration.ZERO, () -> {});
-        for (PeerLoad kind : kinds) {
-            for (int outstanding : loads) {
-                ClosedLoop.Result result =
-                        new ClosedLoop(system, kind, groups, outstanding, payloadBytes)
-                                .run(WARM_UP, measured, () -> say("begin"));
-                say(line(result));
+        Setup setup = new Setup(Path.of(args[1]), Integer.parseInt(args[2]));
+        int status = 1;
+        try {
+            PeerSystem system = Kind.valueOf(args[0].toUpperCase(Locale.ROOT)).start(setup);
+            say("ready");
+            BufferedReader input =
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                say(obey(line.split(" ", -1), system, setup, Integer.parseInt(args[3])));
             }
-        }
-        while (System.in.read() >= 0) {
-            // idle until the other process has measured it
+            status = 0;
+        } catch (IOException | RuntimeException | LinkageError failure) {
+            // the threads of the system would keep the process alive
+            new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8)
+                    .println(Throwables.getStackTraceAsString(failure));
         }
         // some systems take minutes to close many groups
         killChildren();
-        Runtime.getRuntime().halt(0);
+        Runtime.getRuntime().halt(status);
+    }
+
+    private static String obey(String[] words, PeerSystem system, Setup setup, int payloadBytes)
+            throws IOException, InterruptedException {
+        int count = Integer.parseInt(words[1]);
+        if (words[0].equals("fill")) {
+            say("begin");
+            long start = System.nanoTime();
+            ((EtcdSystem) system).fill(count, payloadBytes);
+            return "end %s 0 0 0 %d 0".formatted(count * 1e9 / (System.nanoTime() - start), count);
+        }
+        ClosedLoop.Requests requests;
+        if (words[0].equals("replay")) {
+            requests = new TraceReplay((EtcdSystem) system, setup.directory().resolve(words[4]));
+        } else {
+            PeerLoad load = PeerLoad.named(words[4]);
+            requests = (group, payload, done) -> load.start(system, group, payload, done);
+        }
+        return line(
+                new ClosedLoop(requests, setup.groups(), count, payloadBytes)
+                        .run(
+                                Duration.ofMillis(Long.parseLong(words[2])),
+                                Duration.ofMillis(Long.parseLong(words[3])),
+                                () -> say("begin")));
     }
 
     private static void killChildren() {

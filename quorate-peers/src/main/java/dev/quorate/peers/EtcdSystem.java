@@ -2,13 +2,13 @@ package dev.quorate.peers;
 
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class EtcdSystem implements Bank {
     private static final int KEYS = 4096;
     private static final int CHANNELS = 8;
+
+    /// etcd's default limits for a transaction are 128 operations and 1.5 MiB.
+    private static final int BATCH_KEYS = 128;
+
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final List<Process> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -92,17 +98,52 @@ final class EtcdSystem implements Bank {
 
     @Override
     public void write(int group, byte[] payload, Consumer<@Nullable Throwable> done) {
-        int number = next.getAndIncrement();
-        PutRequest request =
-                PutRequest.newBuilder()
-                        .setKey(key(Math.floorMod(number, KEYS)))
-                        .setValue(ByteString.copyFrom(payload))
-                        .build();
+        put(Math.floorMod(next.get(), KEYS), payload, done);
+    }
+
+    void put(int key, byte[] value, Consumer<@Nullable Throwable> done) {
+        whenDone(KVGrpc.newFutureStub(nextChannel()).put(putRequest(key, value)), done);
+    }
+
+    /// A linearizable read, which is etcd's default.
+    void get(int key, Consumer<@Nullable Throwable> done) {
+        whenDone(
+                KVGrpc.newFutureStub(nextChannel())
+                        .range(RangeRequest.newBuilder().setKey(key(key)).build()),
+                done);
+    }
+
+    /// Writes the keys from 0 on with random values, many in each transaction.
+    void fill(int keys, int valueBytes) {
+        int batch = Math.clamp(BATCH_BYTES / valueBytes, 1, BATCH_KEYS);
+        byte[] value = new byte[valueBytes];
+        for (int first = 0; first < keys; first += batch) {
+            TxnRequest.Builder request = TxnRequest.newBuilder();
+            for (int key = first; key < Math.min(keys, first + batch); key++) {
+                ThreadLocalRandom.current().nextBytes(value);
+                request.addSuccess(RequestOp.newBuilder().setRequestPut(putRequest(key, value)));
+            }
+            var _ = KVGrpc.newBlockingStub(nextChannel()).txn(request.build());
+        }
+    }
+
+    private static PutRequest putRequest(int key, byte[] value) {
+        return PutRequest.newBuilder()
+                .setKey(key(key))
+                .setValue(ByteString.copyFrom(value))
+                .build();
+    }
+
+    private ManagedChannel nextChannel() {
+        return channels.get(Math.floorMod(next.getAndIncrement(), CHANNELS));
+    }
+
+    private static void whenDone(ListenableFuture<?> reply, Consumer<@Nullable Throwable> done) {
         Futures.addCallback(
-                KVGrpc.newFutureStub(channels.get(Math.floorMod(number, CHANNELS))).put(request),
-                new FutureCallback<PutResponse>() {
+                reply,
+                new FutureCallback<Object>() {
                     @Override
-                    public void onSuccess(PutResponse response) {
+                    public void onSuccess(Object response) {
                         done.accept(null);
                     }
 
@@ -118,9 +159,7 @@ final class EtcdSystem implements Bank {
     /// the new values, which saves a read.
     @Override
     public void transfer(int from, int to) {
-        KVGrpc.KVBlockingStub stub =
-                KVGrpc.newBlockingStub(
-                        channels.get(Math.floorMod(next.getAndIncrement(), CHANNELS)));
+        KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(nextChannel());
         List<ByteString> keys = List.of(key(KEYS + from), key(KEYS + to));
         List<RequestOp> reads =
                 keys.stream()

@@ -16,6 +16,8 @@ import java.util.zip.CRC32C;
 /// is full, it is forced before the next one is started.
 public final class BatchWriter {
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final int PAGE_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     private final Disk disk;
     private final SegmentTable segments;
@@ -109,10 +111,22 @@ public final class BatchWriter {
 
     /// Writes the buffer, and forces the segment.
     public void finish() {
+        padToPage();
         flush();
         disk.force(segment.file());
         if (lastSegment > 0) {
             segments.end(new JournalPosition(lastSegment, lastOffset));
+        }
+    }
+
+    /// Fills the last page with zeros. If the system does not have a page in its cache, it must
+    /// read it before it can change a part of it.
+    private void padToPage() {
+        long end = segment.end();
+        long padding = Math.min(Math.floorMod(-end, PAGE_BYTES), segmentBytes - end);
+        boolean isNewPage = bufferOffset <= end - end % PAGE_BYTES;
+        if (isNewPage && buffer.position() > 0 && padding <= buffer.remaining()) {
+            buffer.put(ZEROS, 0, (int) padding);
         }
     }
 

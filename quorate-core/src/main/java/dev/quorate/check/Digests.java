@@ -4,6 +4,7 @@ import dev.quorate.types.VShardId;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Digests by aspect and vShard. Each is a sum of hashes, so their order does not matter.
 public record Digests(SortedMap<Subject, Long> sums) {
@@ -30,17 +31,36 @@ public record Digests(SortedMap<Subject, Long> sums) {
     public static final class Sum {
         private final SortedMap<Subject, Long> sums = new TreeMap<>();
 
+        // consecutive hashes for one subject, which are not in the map yet
+        private @Nullable Aspect lastAspect;
+        private int lastVShard;
+        private long lastSum;
+
         /// Creates an empty sum.
         public Sum() {}
 
         /// Adds a hash; under [#NO_VSHARD] if the number is not that of a vShard.
         public void add(Aspect aspect, int vshard, long hash) {
             boolean exists = vshard >= 0 && vshard < VShardId.COUNT;
-            sums.merge(new Subject(aspect, exists ? vshard : NO_VSHARD), hash, Long::sum);
+            int number = exists ? vshard : NO_VSHARD;
+            if (aspect != lastAspect || number != lastVShard) {
+                mergeLast();
+                lastAspect = aspect;
+                lastVShard = number;
+            }
+            lastSum += hash;
+        }
+
+        private void mergeLast() {
+            if (lastAspect != null) {
+                sums.merge(new Subject(lastAspect, lastVShard), lastSum, Long::sum);
+            }
+            lastSum = 0;
         }
 
         /// The digests so far.
         public Digests digests() {
+            mergeLast();
             return new Digests(sums);
         }
     }

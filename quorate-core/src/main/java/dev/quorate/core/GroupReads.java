@@ -14,11 +14,19 @@ final class GroupReads {
         void query(Request request, long asOfMicros);
     }
 
+    /// For so long after a read, further ones are expected.
+    private static final long IN_USE_NANOS = 10_000_000_000L;
+
     private final Queries queries;
     private final Raft raft;
     private final Turn turn;
     private final ArrayDeque<Request> confirmed = new ArrayDeque<>();
     private final ArrayDeque<Request> waitForTime = new ArrayDeque<>();
+
+    /// False only if both queues are empty.
+    private boolean mayHold;
+
+    private long usedUntilNanos;
     private long appliedTerm;
     private long appliedMicros;
 
@@ -26,6 +34,7 @@ final class GroupReads {
         this.queries = queries;
         this.raft = raft;
         this.turn = turn;
+        usedUntilNanos = turn.now().nanos();
     }
 
     /// Records the last applied entry.
@@ -47,6 +56,7 @@ final class GroupReads {
     ///
     /// @return false if the leader or a quorum must be asked first
     boolean answersAtOnce(Request request) {
+        usedUntilNanos = turn.now().nanos() + IN_USE_NANOS;
         return switch (request.level()) {
             case ReadLevel.Local() -> query(request, Served.LOCAL, Long.MAX_VALUE);
             case ReadLevel.Bounded(long maxMicros) ->
@@ -62,6 +72,7 @@ final class GroupReads {
     /// The read may be answered from any state that has applied `index`.
     void ready(Request request, long index, boolean onLease) {
         request.position(new LogPosition(raft.term(), index), 0);
+        mayHold = true;
         request.restsOnLease(onLease ? raft.term() : 0);
         if (request.level() instanceof ReadLevel.Snapshot) {
             waitForTime.add(request);
@@ -74,6 +85,9 @@ final class GroupReads {
     /// Passes every read to the state machine whose required state is applied. Called after
     /// anything that may advance that state: applied entries, an installed snapshot, a start.
     void release() {
+        if (!mayHold) {
+            return;
+        }
         if (!raft.servesReads()) {
             return; // a snapshot is being restored; release() is called again at its end
         }
@@ -89,6 +103,12 @@ final class GroupReads {
                 waitForTime.add(request);
             }
         }
+        mayHold = !confirmed.isEmpty() || !waitForTime.isEmpty();
+    }
+
+    /// Whether reads have asked for this replica's state lately.
+    boolean isInUse() {
+        return usedUntilNanos - turn.now().nanos() > 0;
     }
 
     /// Whether a read waits for log time to pass.

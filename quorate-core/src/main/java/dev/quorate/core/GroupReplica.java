@@ -161,7 +161,7 @@ final class GroupReplica {
     /// Handles a message. Drops it if it is addressed to another replica, or if its sending replica
     /// is known to be on another node (R6).
     void received(NodeId from, PeerMessage.Raft envelope) {
-        Member known = raft.configuration().member(envelope.from());
+        Member known = raft.member(envelope.from());
         if (!envelope.to().equals(record.self()) || (known != null && !known.node().equals(from))) {
             turn.trace(
                     new Trace.MessageRefused(
@@ -247,7 +247,11 @@ final class GroupReplica {
         }
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
-            return raft.flush(turn.now(), turn.credits(), effects);
+            boolean isUnused =
+                    !id().equals(GroupId.METADATA)
+                            && !reads.isInUse()
+                            && firstAwaited() == Long.MAX_VALUE;
+            return raft.flush(turn.now(), turn.credits(), effects, isUnused);
         } catch (RuntimeException failure) {
             halt(failure);
             return false;
@@ -431,7 +435,7 @@ final class GroupReplica {
             }
             case READING -> reads.forget(request);
             case GATED -> Objects.requireNonNull(locks).forget(request);
-            case PARKED, FORWARDED, SETTLED -> {}
+            case BATCHED, PARKED, FORWARDED, SETTLED -> {}
         }
     }
 

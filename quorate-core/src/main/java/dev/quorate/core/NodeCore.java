@@ -139,6 +139,11 @@ public final class NodeCore {
         turn.admission().results().limit(bytes);
     }
 
+    /// Sets when requests wait for each other. Called before the first step, if at all.
+    public void limitBatches(BatchLimits limits) {
+        requests.limitBatches(limits);
+    }
+
     /// Sets the limits of transactions. Called before the first step, if at all.
     public void limitTransactions(TransactionLimits limits) {
         transactions.limit(limits);
@@ -169,6 +174,12 @@ public final class NodeCore {
         }
         long hosted = registry.nextDeadlineNanos();
         return deadline - hosted < 0 ? deadline : hosted;
+    }
+
+    /// How many more small writes, or linearizable reads, it takes until waiting ones start. Fewer
+    /// need not be stepped before [#nextDeadlineNanos].
+    public int missingInBatch(boolean isWrite) {
+        return requests.missingInBatch(isWrite);
     }
 
     /// The view of group 0 that this node has applied.
@@ -343,6 +354,8 @@ public final class NodeCore {
         }
         turn.begin(now, out);
         updateClocks();
+        registry.openPending();
+        requests.startBatches();
         int rounds = 0;
         do {
             if (++rounds > FLUSH_ROUNDS_MAX) {
@@ -455,7 +468,7 @@ public final class NodeCore {
                             : new NodeEffect.Send(origin, new PeerMessage.Answer(id, refusal)));
             return;
         }
-        requests.accept(origin, id, content);
+        requests.acceptInBatch(origin, id, content);
     }
 
     // ---- results of the lanes -------------------------------------------------------------------

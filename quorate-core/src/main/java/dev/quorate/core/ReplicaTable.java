@@ -1,18 +1,17 @@
 package dev.quorate.core;
 
 import dev.quorate.types.GroupId;
+import dev.quorate.types.GroupTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas on a node by group and by deadline. A removed replica leaves nothing behind: its
 /// slot is reused.
 final class ReplicaTable {
-    private final Map<GroupId, GroupReplica> byId = new HashMap<>();
+    private final GroupTable<GroupReplica> byId = new GroupTable<>();
     private final List<GroupReplica> all = new ArrayList<>();
     private final List<@Nullable GroupReplica> bySlot = new ArrayList<>();
     private final ArrayDeque<Integer> freeSlots = new ArrayDeque<>();
@@ -33,11 +32,11 @@ final class ReplicaTable {
             bySlot.set(group.slot(), group);
         }
         all.add(group);
-        byId.put(group.id(), group);
+        byId.set(group.id(), group);
     }
 
     void remove(GroupReplica group) {
-        byId.remove(group.id());
+        byId.set(group.id(), null);
         all.remove(group);
         deadlines.remove(group.slot());
         recordSleep(group.slot(), /* sleeps= */ false);

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class Request {
     /// What the request waits for.
     enum Stage {
+        /// Further requests, with which it starts.
+        BATCHED,
         /// A leader to be known.
         PARKED,
         /// The leader's node to answer.
@@ -140,6 +142,8 @@ final class Request {
     private @Nullable String doubt;
     private @Nullable TransactionEntry transaction;
     private LockGate.@Nullable Need need;
+    private RequestBatcher.@Nullable Batch batch;
+    private boolean hasEnded;
 
     /// @param id unique on this node
     /// @param origin the node that forwarded it; null for a client of this node
@@ -202,6 +206,31 @@ final class Request {
         return stage;
     }
 
+    void batched() {
+        stage = Stage.BATCHED;
+    }
+
+    void startedIn(RequestBatcher.Batch started) {
+        batch = started;
+    }
+
+    /// It was answered or cancelled.
+    void end() {
+        leaveBatch();
+        hasEnded = true;
+    }
+
+    private void leaveBatch() {
+        if (batch != null) {
+            batch.ended();
+            batch = null;
+        }
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
     void parked(long nowNanos) {
         stage = Stage.PARKED;
         forwardedTo = null;
@@ -216,6 +245,9 @@ final class Request {
         stage = Stage.FORWARDED;
         forwardedTo = to;
         hops++;
+        if (kind() == Kind.READ) {
+            leaveBatch(); // it may wait for a change
+        }
     }
 
     /// The message that forwards the request.
@@ -330,6 +362,7 @@ final class Request {
     /// The request has left all queues.
     void settled() {
         stage = Stage.SETTLED;
+        leaveBatch();
     }
 
     /// The entry that carries the write, or the last one that the read includes.

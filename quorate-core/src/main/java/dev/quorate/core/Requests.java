@@ -39,6 +39,8 @@ final class Requests {
     private final RequestTable table = new RequestTable();
     private final RequestTable byOrigin = new RequestTable(Request::originKey);
     private final ArrayDeque<Request> reroutes = new ArrayDeque<>();
+    private final RequestBatcher writes = new RequestBatcher();
+    private final RequestBatcher reads = new RequestBatcher();
     private long lastId;
     private long nextSweepNanos;
     private @Nullable String closed;
@@ -67,6 +69,37 @@ final class Requests {
         if (request != null) {
             route(request);
         }
+    }
+
+    /// Like [#accept], for a client's request, which may wait for others.
+    void acceptInBatch(@Nullable NodeId origin, long clientId, Request.Content content) {
+        Request request = admit(origin, clientId, content);
+        if (request == null) {
+            return;
+        }
+        boolean needsNoPeer =
+                request.kind() == Kind.READ && !(request.level() instanceof ReadLevel.Linearizable);
+        if (needsNoPeer
+                || request.group().equals(GroupId.METADATA)
+                || (request.kind() == Kind.READ ? reads : writes)
+                        .startsNow(request, turn.now().nanos())) {
+            route(request);
+        }
+    }
+
+    int missingInBatch(boolean isWrite) {
+        return (isWrite ? writes : reads).missing();
+    }
+
+    void limitBatches(BatchLimits batches) {
+        writes.limit(batches);
+        reads.limit(batches);
+    }
+
+    /// Routes the requests that have waited enough. Called once, at the end of each turn.
+    void startBatches() {
+        writes.release(turn.now().nanos(), this::route);
+        reads.release(turn.now().nanos(), this::route);
     }
 
     /// Accepts a new request if there is room for it, else refuses it.
@@ -105,9 +138,11 @@ final class Requests {
         return table.find(id);
     }
 
-    /// When [#sweep] must be called next.
+    /// When [#sweep] or [#startBatches] must be called next.
     long nextDeadlineNanos() {
-        return table.size() == 0 ? turn.now().nanos() + NodeCore.FOREVER_NANOS : nextSweepNanos;
+        return table.size() == 0
+                ? turn.now().nanos() + NodeCore.FOREVER_NANOS
+                : writes.earlierNanos(reads.earlierNanos(nextSweepNanos));
     }
 
     /// Routes a request, or parks it.
@@ -434,6 +469,7 @@ final class Requests {
     private void sweep(long now, Request request) {
         boolean late = now - request.deadlineNanos() >= 0;
         switch (request.stage()) {
+            case BATCHED -> {} // it starts within milliseconds
             case PARKED -> {
                 if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
                     refuse(request, Code.NO_LEADER, Retry.LATER, null, parkedReason(request));
@@ -554,6 +590,7 @@ final class Requests {
     }
 
     private void forget(Request request) {
+        request.end();
         table.remove(request);
         byOrigin.remove(request);
         GroupReplica group = directory.hosted(request.group());

@@ -69,6 +69,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     // the groups of the next flush
     private List<GroupId> prepared = List.of();
     private long wallMicros;
+    // whether entries were applied since the last flush was prepared
+    private boolean hasApplied;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
@@ -316,6 +318,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             batches.add(next);
         }
         machine.apply(batches, completions);
+        hasApplied = true;
         queries.changed(first.group());
     }
 
@@ -460,6 +463,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (!full.isEmpty()) {
             return Math.min(waitNanos, retryAtNanos - now.nanos());
         }
+        if (waitNanos > leadNanos && hasApplied) {
+            return waitNanos - leadNanos;
+        }
         if (prepared.isEmpty() && !dirty().isEmpty()) {
             if (waitNanos > leadNanos) {
                 return waitNanos - leadNanos;
@@ -471,6 +477,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private void prepare() {
         prepared = dirty();
+        hasApplied = false;
         for (GroupId group : prepared) {
             try {
                 opened(group).prepareFlush();

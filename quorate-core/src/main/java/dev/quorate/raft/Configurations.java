@@ -10,22 +10,26 @@ import java.util.List;
 final class Configurations {
     private final ArrayList<Configured> all = new ArrayList<>();
 
+    /// The last of them.
+    private Configured latest;
+
     /// @param initial in force from index 0 on, unless a restored configuration is
     Configurations(Configuration initial, List<Configured> restored) {
         if (restored.isEmpty() || restored.getFirst().index() > 0) {
             all.add(new Configured(0, initial));
         }
         all.addAll(restored);
+        latest = all.getLast();
     }
 
     /// The configuration in force.
     Configuration latest() {
-        return all.getLast().configuration();
+        return latest.configuration();
     }
 
     /// Index of its entry; if it has none in the log, at most the index where the log begins.
     long latestIndex() {
-        return all.getLast().index();
+        return latest.index();
     }
 
     /// The configuration in force at `index`.
@@ -38,7 +42,8 @@ final class Configurations {
             throw new InvariantBroken(
                     "configuration at " + index + " after one at " + latestIndex());
         }
-        all.add(new Configured(index, configuration));
+        latest = new Configured(index, configuration);
+        all.add(latest);
     }
 
     /// Removes the configurations from `index` on, because the log was truncated there.
@@ -48,6 +53,7 @@ final class Configurations {
         boolean changed = false;
         while (all.size() > 1 && latestIndex() >= index) {
             all.removeLast();
+            latest = all.getLast();
             changed = true;
         }
         return changed;
@@ -63,7 +69,8 @@ final class Configurations {
     /// Replaces all configurations, because the log now begins after a snapshot at `index`.
     void reset(long index, Configuration configuration) {
         all.clear();
-        all.add(new Configured(index, configuration));
+        latest = new Configured(index, configuration);
+        all.add(latest);
     }
 
     /// Whether any configuration in this list contains the replica.

@@ -24,6 +24,11 @@ final class FollowerProtocol {
     /// Entries stamped far ahead are refused for this many election timeouts, by whichever leader.
     private static final int REFUSAL_TIMEOUTS = 20;
 
+    /// Committed entries are applied once they are so many, or so large.
+    private static final int APPLY_ENTRIES = 64;
+
+    private static final int APPLY_BYTES = 64 << 10;
+
     private final Replica replica;
     private final SnapshotInstaller installer;
     private final Log log;
@@ -192,6 +197,7 @@ final class FollowerProtocol {
         replica.promise(now.nanos(), beat.leaseNanos());
         // at most up to the verified index: a heartbeat may overtake the append that truncates (R2)
         replica.commitTo(Math.min(beat.commitIndex(), follower.verifiedIndex()));
+        follower.due(beat.commitIndex());
         replica.compactableTo(beat.compactableIndex());
         replica.compact(out);
         if (replica.commitIndex() < beat.commitIndex()
@@ -219,6 +225,14 @@ final class FollowerProtocol {
                 leader,
                 new AppendRejected(
                         replica.term(), last.index() + 1, last.term(), last.index(), round));
+    }
+
+    /// Whether the entries that could be applied are few, and no heartbeat has committed them.
+    boolean defersApply(Follower follower) {
+        long applied = replica.applier().appliedIndex();
+        return applied >= follower.dueIndex()
+                && replica.commitIndex() - applied < APPLY_ENTRIES
+                && log.bytesAfter(applied) < APPLY_BYTES;
     }
 
     /// Acknowledges entries to the leader, up to the last one that is both verified and durable

@@ -6,6 +6,7 @@ import dev.quorate.raft.Role.Leader;
 import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
 import dev.quorate.types.ReplicaId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's work at every heartbeat: sends heartbeats, checks whether a quorum still answers,
@@ -18,6 +19,16 @@ final class HeartbeatRounds {
 
     /// The log is kept this many times longer for a follower that answers than for a silent one.
     private static final int ACTIVE_FACTOR = 4;
+
+    /// None is left out before the log has grown in so many consecutive intervals: followers would
+    /// learn later that a single write is committed.
+    private static final int BUSY_BEATS = 4;
+
+    /// Only heartbeats make followers compact their logs and report their state.
+    private static final int SKIPPED_BEATS_MAX = 4;
+
+    /// Rounds count as frequent while the last confirmed one is younger than this.
+    private static final long BUSY_NANOS = 20_000_000;
 
     private final Replica replica;
     private final Log log;
@@ -69,15 +80,69 @@ final class HeartbeatRounds {
             follower.tick(now.nanos(), answerNanos);
             follower.measure(log.lastIndex());
         }
-        startRound(now, leader, out);
+        if (needsHeartbeats(now, leader, interval)) {
+            startRound(now, leader, out);
+        } else {
+            startRound(now, leader, List.of(), out);
+        }
         replication.beat(now, leader, out);
         replica.compact(out);
         handOver(now, leader, interval, out);
     }
 
+    /// Whether heartbeats are due. While all followers accept appends, these show that the leader
+    /// is alive and carry its commit index, so that most heartbeats are left out.
+    private boolean needsHeartbeats(Moment now, Leader leader, long interval) {
+        boolean isBusy = leader.countBusyBeats(log.lastIndex()) >= BUSY_BEATS;
+        boolean isNeeded =
+                leader.takeLeaseUsed()
+                        || !isBusy
+                        || leader.countSkippedBeat() > SKIPPED_BEATS_MAX
+                        || !leader.reads().isEmpty()
+                        || leader.handover() != null;
+        for (Progress follower : leader.followers()) {
+            isNeeded |=
+                    !follower.isFit(now.nanos())
+                            || !follower.hasAcceptedSince(now.nanos() - interval / 2);
+        }
+        return isNeeded;
+    }
+
     /// Starts a round of heartbeats. Answers confirm the leadership from now on, for reads and for
     /// the lease.
-    void startRound(Moment now, Leader leader, Effects out) {
+    private void startRound(Moment now, Leader leader, Effects out) {
+        startRound(now, leader, leader.followers(), out);
+        leader.fullRound(leader.lease().round());
+    }
+
+    /// Starts a round for the waiting reads. While rounds follow each other closely, only as many
+    /// followers are asked as a quorum needs. If one of them fails, a later round reaches the
+    /// others.
+    void startReadRound(Moment now, Leader leader, Effects out) {
+        LeaderLease lease = leader.lease();
+        long sinceNanos = lease.sentNanos(Math.min(leader.confirmedRound(), lease.round()));
+        // a follower that has asked for a read index needs the commit index too
+        boolean isBusy =
+                sinceNanos >= 0
+                        && lease.sinceElection(now.nanos()) - sinceNanos < BUSY_NANOS
+                        && !leader.reads().hasFollowerWaiting();
+        List<Progress> fastest = isBusy ? fastestQuorum(leader) : List.of();
+        if (fastest.isEmpty()) {
+            startRound(now, leader, out);
+        } else {
+            startRound(now, leader, fastest, out);
+        }
+    }
+
+    /// The voters that have first answered a round that went to all, and that are a quorum with
+    /// this one; empty if they are not known yet.
+    private List<Progress> fastestQuorum(Leader leader) {
+        int needed = replica.configuration().voters().size() / 2;
+        List<Progress> first = leader.firstToAnswer();
+        return !leader.isSettled() || first.size() < needed ? List.of() : first.subList(0, needed);
+    }
+
+    private void startRound(Moment now, Leader leader, List<Progress> asked, Effects out) {
         leader.lease().checkClocks(now);
         leader.lease().startRound(now.nanos());
         Heartbeat beat =
@@ -87,7 +152,7 @@ final class HeartbeatRounds {
                         leader.lease().round(),
                         replica.compactableIndex(),
                         config.timing().lease().toNanos());
-        for (Progress follower : leader.followers()) {
+        for (Progress follower : asked) {
             out.emit(new Send(follower.peer(), beat));
         }
     }

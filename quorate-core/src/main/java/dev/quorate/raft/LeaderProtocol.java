@@ -171,6 +171,9 @@ final class LeaderProtocol {
         Progress follower = heard(now, from, reply.term(), reply.round(), out);
         if (follower != null && replica.role() instanceof Leader leader) {
             follower.promised(leader.lease().sentNanos(reply.round()));
+            if (replica.configuration().isVoter(follower.id())) {
+                leader.answered(follower, reply.round());
+            }
         }
     }
 
@@ -206,7 +209,9 @@ final class LeaderProtocol {
             return null;
         }
         follower.heard(now.nanos(), round);
-        leader.reads().release(replica.term(), leader.confirmedRound(), out);
+        if (leader.reads().awaitsRound()) {
+            leader.reads().release(replica.term(), leader.confirmedRound(), out);
+        }
         return follower;
     }
 
@@ -240,7 +245,7 @@ final class LeaderProtocol {
             return; // this replica no longer leads
         }
         if (leader.reads().needRound() && replica.commitIndex() >= leader.firstIndex()) {
-            heartbeats.startRound(now, leader, out);
+            heartbeats.startReadRound(now, leader, out);
             leader.reads().started(leader.lease().round(), replica.commitIndex());
             leader.reads().release(replica.term(), leader.confirmedRound(), out);
         }

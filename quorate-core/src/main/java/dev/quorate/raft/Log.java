@@ -5,6 +5,7 @@ import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A replica's log: the start of every term, and the latest entries in memory.
 ///
@@ -12,6 +13,10 @@ import java.util.List;
 final class Log {
     private LogPosition compacted;
     private final ArrayList<TermStart> terms;
+
+    /// The last of `terms`; null until it is needed after a change.
+    private @Nullable TermStart newest;
+
     private long lastIndex;
     private long lastStampMicros;
 
@@ -20,6 +25,9 @@ final class Log {
     private int head;
     private int cached;
     private long startBytes;
+
+    /// The last of `endBytes`, or `startBytes`; read much more often than the array.
+    private long lastBytes;
 
     Log(Restored restored) {
         compacted = restored.compacted();
@@ -37,7 +45,14 @@ final class Log {
     }
 
     long lastTerm() {
-        return lastIndex == compacted.index() ? compacted.term() : terms.getLast().term();
+        return lastIndex == compacted.index() ? compacted.term() : lastStart().term();
+    }
+
+    private TermStart lastStart() {
+        if (newest == null) {
+            newest = terms.getLast();
+        }
+        return newest;
     }
 
     long lastStampMicros() {
@@ -68,10 +83,10 @@ final class Log {
         if (cached == 0 || index >= lastIndex) {
             return 0;
         }
-        long end = endBytes[slot(cached - 1)];
+
         return index < cachedFrom()
-                ? end - startBytes
-                : end - endBytes[slot(Math.toIntExact(index - cachedFrom()))];
+                ? lastBytes - startBytes
+                : lastBytes - endBytes[slot(Math.toIntExact(index - cachedFrom()))];
     }
 
     /// The term at `index`, which must not be before the compacted position or past the end.
@@ -79,7 +94,9 @@ final class Log {
         if (index == compacted.index()) {
             return compacted.term();
         }
-        return terms.get(termSlot(index)).term();
+        return index <= lastIndex && newest != null && index >= newest.index()
+                ? newest.term()
+                : terms.get(termSlot(index)).term();
     }
 
     /// The first index of the term that the entry at `index` belongs to.
@@ -118,15 +135,16 @@ final class Log {
         if (entry.index() != lastIndex + 1 || entry.term() < lastTerm()) {
             throw new InvariantBroken(entry.position() + " cannot follow " + last());
         }
-        if (entry.term() > lastTerm() || terms.isEmpty()) {
+        if (entry.term() > lastTerm() || (newest == null && terms.isEmpty())) {
+            newest = null;
             terms.add(new TermStart(entry.term(), entry.index()));
         }
         if (cached == ring.length) {
             grow();
         }
-        long before = cached == 0 ? startBytes : endBytes[slot(cached - 1)];
+        lastBytes += entry.sizeBytes();
         ring[slot(cached)] = entry;
-        endBytes[slot(cached)] = before + entry.sizeBytes();
+        endBytes[slot(cached)] = lastBytes;
         cached++;
         lastIndex = entry.index();
         lastStampMicros = entry.stampMicros();
@@ -134,11 +152,13 @@ final class Log {
 
     /// Removes all entries from `index` on; the caller appends others there at once.
     void truncateFrom(long index) {
+        newest = null;
         while (cached > 0 && lastIndex >= index) {
             dropSlot(slot(cached - 1));
             cached--;
             lastIndex--;
         }
+        lastBytes = cached == 0 ? startBytes : endBytes[slot(cached - 1)];
         lastIndex = Math.min(lastIndex, index - 1);
         while (!terms.isEmpty() && terms.getLast().index() > lastIndex) {
             terms.removeLast();
@@ -191,6 +211,7 @@ final class Log {
     void compact(long index) {
         long term = termAt(index);
         evict(index, 0);
+        newest = null;
         compacted = new LogPosition(term, index);
         while (terms.size() > 1 && terms.get(1).index() <= index + 1) {
             terms.removeFirst();
@@ -204,10 +225,12 @@ final class Log {
 
     /// Replaces the log by an empty one that begins after a snapshot.
     void reset(LogPosition position, long stampMicros) {
+        newest = null;
         while (cached > 0) {
             dropSlot(slot(cached - 1));
             cached--;
         }
+        lastBytes = startBytes;
         compacted = position;
         terms.clear();
         lastIndex = position.index();

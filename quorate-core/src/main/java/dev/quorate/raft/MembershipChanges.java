@@ -75,8 +75,9 @@ final class MembershipChanges {
     ///
     /// @return whether the replica still leads
     boolean proceed(Moment now, Leader leader, Effects out) {
-        if (replica.commitIndex()
-                < Math.max(leader.firstIndex(), replica.configurations().latestIndex())) {
+        if (leader.isSettled()
+                || replica.commitIndex()
+                        < Math.max(leader.firstIndex(), replica.configurations().latestIndex())) {
             return true;
         }
         Configuration current = replica.configuration();

@@ -46,6 +46,7 @@ final class Progress {
     private long heardNanos;
     private boolean answered;
     private long progressedNanos;
+    private long acceptedNanos;
     private long round;
     private long leaseSentNanos = -1;
     private long offeredIndex;
@@ -65,6 +66,7 @@ final class Progress {
         this.sentBytes = new int[limits.inflightMessages()];
         this.heardNanos = nowNanos;
         this.progressedNanos = nowNanos;
+        this.acceptedNanos = nowNanos;
     }
 
     Member peer() {
@@ -108,6 +110,11 @@ final class Progress {
         heardNanos = nowNanos;
         answered = true;
         round = Math.max(round, answeredRound);
+    }
+
+    /// Whether the follower has acknowledged further entries at `sinceNanos` or later.
+    boolean hasAcceptedSince(long sinceNanos) {
+        return mode == Mode.REPLICATE && round > 0 && acceptedNanos - sinceNanos >= 0;
     }
 
     /// Whether the follower has answered this leader, most recently within `limitNanos`.
@@ -195,6 +202,7 @@ final class Progress {
         if (match > matchIndex) {
             matchIndex = match;
             matchRound = latestRound;
+            acceptedNanos = nowNanos;
             progressedNanos = nowNanos;
         }
         if (mode == Mode.PROBE || (mode == Mode.SNAPSHOT && needsNoSnapshot(compacted, nowNanos))) {

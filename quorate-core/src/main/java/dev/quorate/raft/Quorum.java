@@ -42,11 +42,21 @@ final class Quorum {
     }
 
     private long agreed(@Nullable Progress[] set, ToLongFunction<Progress> measure, long own) {
+        if (set.length == 3) { // the usual case
+            long one = valueOf(set[0], measure, own);
+            long two = valueOf(set[1], measure, own);
+            return Math.clamp(
+                    valueOf(set[2], measure, own), Math.min(one, two), Math.max(one, two));
+        }
         for (int i = 0; i < set.length; i++) {
-            Progress voter = set[i];
-            scratch[i] = voter == null ? own : measure.applyAsLong(voter);
+            scratch[i] = valueOf(set[i], measure, own);
         }
         Arrays.sort(scratch, 0, set.length);
         return scratch[(set.length - 1) / 2];
+    }
+
+    private static long valueOf(
+            @Nullable Progress voter, ToLongFunction<Progress> measure, long own) {
+        return voter == null ? own : measure.applyAsLong(voter);
     }
 }

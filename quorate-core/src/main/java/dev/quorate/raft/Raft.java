@@ -115,6 +115,17 @@ public final class Raft {
         return replica.configuration();
     }
 
+    /// The leader or the member of that configuration with this id; null if there is none.
+    public @Nullable Member member(ReplicaId id) {
+        // most messages are between a leader and its followers, which spares a search
+        if (replica.role() instanceof Follower follower
+                && follower.leader() != null
+                && follower.leader().replica().equals(id)) {
+            return follower.leader();
+        }
+        return configuration().member(id);
+    }
+
     /// Index of the entry that contains the configuration in force.
     public long configurationIndex() {
         return replica.configurations().latestIndex();
@@ -316,6 +327,14 @@ public final class Raft {
     ///
     /// @return whether an effect waits for a credit: flush again when one was returned
     public boolean flush(Moment now, Credits credits, Effects out) {
+        return flush(now, credits, out, /* mayDeferApply= */ false);
+    }
+
+    /// Like [#flush(Moment, Credits, Effects)].
+    ///
+    /// @param mayDeferApply whether nothing waits for this replica's state: a follower then applies
+    ///   entries when they are many, or at the next heartbeat
+    public boolean flush(Moment now, Credits credits, Effects out, boolean mayDeferApply) {
         if (replica.role() instanceof Leader leader) {
             leaderProtocol.flush(now, leader, out);
         }
@@ -326,7 +345,11 @@ public final class Raft {
             followerProtocol.acknowledge(follower, out);
         }
         starving |= installer.advance(credits, out);
-        starving |= replica.applier().advance(replica.log(), submitLimit(), credits, out);
+        if (!(mayDeferApply
+                && replica.role() instanceof Follower idle
+                && followerProtocol.defersApply(idle))) {
+            starving |= replica.applier().advance(replica.log(), submitLimit(), credits, out);
+        }
         evict();
         replica.announceConfiguration(out);
         if (replica.takeRoleChanged()) {

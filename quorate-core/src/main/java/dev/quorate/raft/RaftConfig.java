@@ -119,7 +119,7 @@ public record RaftConfig(
         /// may need them. Few, because it costs the garbage collector most to free objects that
         /// have lived for some seconds.
         int sentBytes() {
-            return cacheBytes / 16;
+            return cacheBytes / 256;
         }
 
         /// A copy with other limits on the length of the log.

@@ -29,9 +29,24 @@ final class Reads {
         return waiting.isEmpty() && rounds.isEmpty();
     }
 
+    /// Whether reads wait for the answers to a round.
+    boolean awaitsRound() {
+        return !rounds.isEmpty();
+    }
+
     /// Whether reads wait for a new round.
     boolean needRound() {
         return !waiting.isEmpty();
+    }
+
+    /// Whether one of them is a follower's.
+    boolean hasFollowerWaiting() {
+        for (PendingRead read : waiting) {
+            if (read.follower() != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Assigns all waiting reads to a round.

@@ -28,11 +28,13 @@ sealed interface Role {
         private boolean ackOwed;
         private long ackRound;
         private long ackedIndex;
+        private long dueIndex;
 
         /// @param verifiedIndex index up to which the log matches the leader's
         Follower(@Nullable Member leader, long verifiedIndex) {
             this.leader = leader;
             this.verifiedIndex = verifiedIndex;
+            this.dueIndex = verifiedIndex;
         }
 
         @Nullable Member leader() {
@@ -52,7 +54,16 @@ sealed interface Role {
             nothingVerified = false;
         }
 
-        /// Whether no append of this leader has matched yet.
+        /// Whether no append of this leader has matched yet. Entries up to this index are applied
+        /// without waiting for further ones.
+        long dueIndex() {
+            return dueIndex;
+        }
+
+        void due(long index) {
+            dueIndex = Math.max(dueIndex, index);
+        }
+
         boolean nothingVerified() {
             return nothingVerified;
         }
@@ -143,6 +154,13 @@ sealed interface Role {
         private final Reads reads = new Reads();
         private final List<Progress> followers = new ArrayList<>();
         private final List<Progress> departing = new ArrayList<>();
+        private final List<Progress> firstToAnswer = new ArrayList<>(2);
+        private boolean isSettled;
+        private long fullRound;
+        private int skippedBeats;
+        private long busyBeats;
+        private long lastIndexAtBeat;
+        private boolean isLeaseUsed;
         private Quorum quorum;
         private @Nullable Handover handover;
         private long quorumCheckNanos;
@@ -210,6 +228,8 @@ sealed interface Role {
                 }
             }
             quorum = new Quorum(configuration, this::follower);
+            firstToAnswer.clear();
+            isSettled = !configuration.isJoint() && configuration.isVoter(self);
             if (handover != null && departing.contains(handover.follower())) {
                 handover = null;
             }
@@ -262,10 +282,56 @@ sealed interface Role {
         /// Whether this leader may answer reads without a confirmation round. Must be checked again
         /// after the data was read.
         boolean holdsLease(Moment now) {
+            isLeaseUsed = true;
             lease.checkClocks(now);
             long confirmed =
                     quorum.agreed(Progress::leaseSentNanos, lease.sinceElection(now.nanos()));
             return confirmed >= 0 && lease.holds(now.nanos(), confirmed);
+        }
+
+        /// Whether the configuration in force is not joint, and has this leader as a voter.
+        boolean isSettled() {
+            return isSettled;
+        }
+
+        /// Whether [#holdsLease] was called since the last call.
+        boolean takeLeaseUsed() {
+            boolean was = isLeaseUsed;
+            isLeaseUsed = false;
+            return was;
+        }
+
+        /// Called at each heartbeat; returns the number of consecutive intervals in which the log
+        /// has grown.
+        long countBusyBeats(long lastIndex) {
+            busyBeats = lastIndex > lastIndexAtBeat ? busyBeats + 1 : 0;
+            lastIndexAtBeat = lastIndex;
+            return busyBeats;
+        }
+
+        /// Counts a heartbeat since the last round that went to all followers, and returns their
+        /// number.
+        int countSkippedBeat() {
+            return ++skippedBeats;
+        }
+
+        /// A round has gone to all followers.
+        void fullRound(long round) {
+            fullRound = round;
+            skippedBeats = 0;
+            firstToAnswer.clear();
+        }
+
+        /// A voter has answered a heartbeat.
+        void answered(Progress voter, long round) {
+            if (round == fullRound && !firstToAnswer.contains(voter)) {
+                firstToAnswer.add(voter);
+            }
+        }
+
+        /// The voters that have answered the last round that went to all, in that order.
+        List<Progress> firstToAnswer() {
+            return firstToAnswer;
         }
 
         long quorumCheckNanos() {

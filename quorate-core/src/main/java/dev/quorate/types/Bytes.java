@@ -1,6 +1,9 @@
 package dev.quorate.types;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -8,6 +11,9 @@ import java.util.Arrays;
 public final class Bytes implements Comparable<Bytes> {
     /// No bytes.
     public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] content;
 
@@ -53,6 +59,11 @@ public final class Bytes implements Comparable<Bytes> {
     /// The byte at `position`.
     public byte at(int position) {
         return content[position];
+    }
+
+    /// The eight bytes from `position` on, as a big-endian number.
+    long longAt(int position) {
+        return (long) LONG.get(content, position);
     }
 
     /// Compares unsigned bytes; a prefix comes before its extensions.

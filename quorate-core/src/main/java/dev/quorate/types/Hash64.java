@@ -1,7 +1,5 @@
 package dev.quorate.types;
 
-import java.nio.ByteBuffer;
-
 /// A fast 64-bit hash for the digests by which replicas are compared. It detects accidents, not
 /// forgery. Nodes exchange its values, so a change needs a new cluster version.
 public final class Hash64 {
@@ -15,13 +13,13 @@ public final class Hash64 {
     /// Continues a hash with some bytes and their length.
     public static long of(long before, Bytes bytes) {
         long hash = of(before, bytes.length());
-        ByteBuffer in = bytes.asBuffer();
-        while (in.remaining() >= Long.BYTES) {
-            hash = of(hash, in.getLong());
+        int at = 0;
+        for (; at + Long.BYTES <= bytes.length(); at += Long.BYTES) {
+            hash = of(hash, bytes.longAt(at));
         }
         long rest = 0;
-        while (in.hasRemaining()) {
-            rest = (rest << 8) | (in.get() & 0xff);
+        for (; at < bytes.length(); at++) {
+            rest = (rest << 8) | (bytes.at(at) & 0xff);
         }
         return of(hash, rest);
     }

@@ -54,7 +54,7 @@ public enum FrameType {
     /// [AppendRequest].
     APPEND_REQUEST(5, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [AppendAccepted].
-    APPEND_ACCEPTED(6, LaneClass.BY_GROUP, Resend.SAFE, 50),
+    APPEND_ACCEPTED(6, LaneClass.URGENT, Resend.SAFE, 50),
     /// [AppendRejected].
     APPEND_REJECTED(7, LaneClass.BY_GROUP, Resend.SAFE, 66),
     /// [Heartbeat].

@@ -57,7 +57,16 @@ class LogMemoryTest {
                                 some.requestBytesMax(),
                                 some.leaderWaitNanos(),
                                 some.rememberedMax()),
-                        RaftConfig.Limits.DEFAULT);
+                        new RaftConfig.Limits(
+                                256 << 10,
+                                64,
+                                4 << 20,
+                                16 << 20,
+                                /* cacheBytes= */ 16 << 20,
+                                1 << 20,
+                                4,
+                                4096,
+                                100_000));
         cluster.runUntilLed();
         return cluster;
     }

@@ -30,6 +30,7 @@ final class RaftDriver {
     final Raft raft;
     final Credits credits = new Credits(1_000, 1_000);
     long nowMillis = 1_000;
+    boolean mayDeferApply;
     private long lastTicket;
 
     RaftDriver(Restored restored) {
@@ -116,7 +117,7 @@ final class RaftDriver {
     RaftDriver step(RaftInput input) {
         effects.clear();
         raft.step(now(), input, credits, effects::add);
-        raft.flush(now(), credits, effects::add);
+        raft.flush(now(), credits, effects::add, mayDeferApply);
         for (Persist persist : persists()) {
             lastTicket = persist.ticket();
         }

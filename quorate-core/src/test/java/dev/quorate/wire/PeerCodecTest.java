@@ -320,7 +320,7 @@ class PeerCodecTest {
         assertThat(FrameType.lane(samples.get("forward-read"), 4)).isZero();
         int lane = FrameType.lane(samples.get("append-request"), 4);
         assertThat(lane).isBetween(1, 3);
-        assertThat(FrameType.lane(samples.get("append-accepted"), 4)).isEqualTo(lane);
+        assertThat(FrameType.lane(samples.get("append-accepted"), 4)).isZero();
         assertThat(FrameType.lane(samples.get("forward-write"), 4)).isEqualTo(lane);
         assertThat(FrameType.lane(samples.get("answer-applied"), 4)).isBetween(1, 3);
     }

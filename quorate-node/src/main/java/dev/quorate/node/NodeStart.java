@@ -1,12 +1,12 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.core.BatchLimits;
 import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.PlacementConfig;
 import dev.quorate.lane.CheckResources;
-import dev.quorate.lane.Completions;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
@@ -25,6 +25,7 @@ import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
 import dev.quorate.node.query.QueryRuntime;
 import dev.quorate.node.runtime.ApplyLanes;
+import dev.quorate.node.runtime.Mailbox;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.OpenJournal;
 import dev.quorate.node.runtime.Reactor;
@@ -133,6 +134,8 @@ final class NodeStart {
                         begun.lost(),
                         directory.metadata().load());
         core.compareStatesEvery(config.checkInterval());
+        core.limitBatches(
+                new BatchLimits(config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()));
         core.keepResultsUpTo(
                 Math.min(config.rememberedBytes(), Runtime.getRuntime().maxMemory() / 3));
         return core;
@@ -160,7 +163,7 @@ final class NodeStart {
             SnapshotExchange snapshots,
             StateStore states,
             ReplacedStates replaced,
-            Completions completions) {
+            Mailbox mailbox) {
         factory.keepOnly(groups(begun));
         return ApplyLanes.start(
                 factory,
@@ -169,7 +172,8 @@ final class NodeStart {
                 new CheckResources(config.checkBytesPerSecond(), replaced),
                 config.apply().lanes(),
                 config.apply().flushEvery(),
-                completions);
+                mailbox::postResult,
+                mailbox::announceResults);
     }
 
     /// Opens the links; a node without a links address gets [DisabledLinks].

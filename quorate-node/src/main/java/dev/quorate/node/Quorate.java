@@ -22,7 +22,7 @@ import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
-import dev.quorate.node.runtime.Callbacks;
+import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.snapshot.BulkTransfer;
 import dev.quorate.node.snapshot.SnapshotTransfer;
@@ -81,7 +81,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         coordination = new Coordination(parts.groupZero(), parts.boot(), parts.groupZero());
         leases = new Leases(parts.groupZero(), parts.boot());
         sequences = new Sequences(parts.groupZero(), parts.boot());
-        gateway = parts.gateway().completingOn(Callbacks.VIRTUAL);
+        gateway = parts.gateway().completingOn(new CallbackThreads());
         shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
         transactionClient =
                 new TransactionClient(

@@ -22,6 +22,7 @@ import dev.quorate.storage.journal.Replay;
 import dev.quorate.storage.journal.ReplicaLog;
 import dev.quorate.storage.journal.SegmentTable;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.GroupTable;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.ReplicaId;
@@ -47,6 +48,10 @@ public final class Journal implements LogStore, AutoCloseable {
     private final JournalOptions options;
     private final SegmentTable segments;
     private final Map<GroupId, ReplicaLog> logs;
+
+    /// Those of them that were written to, for a quick lookup. None is ever removed.
+    private final GroupTable<ReplicaLog> written = new GroupTable<>();
+
     private final List<StoredReplica> recovered;
     private List<GoneReplica> gone;
     private final List<JournalDamage> damages;
@@ -492,6 +497,10 @@ public final class Journal implements LogStore, AutoCloseable {
     }
 
     private ReplicaLog log(GroupId group) {
+        return written.computeIfAbsent(group, this::created);
+    }
+
+    private ReplicaLog created(GroupId group) {
         ReplicaLog log = logs.get(group);
         if (log == null) {
             throw new IllegalArgumentException(group + " was never created in this journal");

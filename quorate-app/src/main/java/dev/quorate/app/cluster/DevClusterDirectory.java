@@ -16,10 +16,6 @@ import java.util.stream.Stream;
 
 /// Creates the directory of a `dev` cluster, or opens an existing one.
 public final class DevClusterDirectory {
-    /// Larger than the default, because the loopback interface allows it and fewer packets cost
-    /// less.
-    private static final String UDP_PAYLOAD_BYTES = "8900";
-
     private static final int REPLICAS = 3;
 
     /// Distance between the ports for clients without cluster support: 7000, 7100, 7200.
@@ -92,7 +88,7 @@ public final class DevClusterDirectory {
         settings.putIfAbsent("engine.kind", engine.toString());
         settings.put("redis.plain", node.plain());
         settings.put("redis.replica", "127.0.0.1:" + node.replicaPort());
-        settings.putIfAbsent("links.udp-payload", UDP_PAYLOAD_BYTES);
+
         return settings;
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /// The configuration of a node. Immutable.
 ///
@@ -36,6 +37,15 @@ public record QuorateConfig(
         List<Settings.Effective> explained) {
     /// The configuration file's name in the node's directory.
     public static final String FILE = "quorate.toml";
+
+    /// Fits an Ethernet frame, also inside a tunnel.
+    private static final int UDP_PAYLOAD_BYTES = 1_350;
+
+    /// Fits the smallest common MTU of loopback interfaces, that of macOS.
+    private static final int LOOPBACK_PAYLOAD_BYTES = 16_000;
+
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(127(\\.\\d{1,3}){3}|\\[::1]|localhost):\\d+");
 
     private static final long BULK_RATE_MIN = 1 << 20;
 
@@ -320,7 +330,7 @@ public record QuorateConfig(
     }
 
     private static LinkSettings links(Settings settings) {
-        int udpPayloadBytes = settings.count(SettingKey.LINKS_UDP_PAYLOAD);
+        int udpPayloadBytes = udpPayloadBytes(settings);
         if (udpPayloadBytes < 1200 || udpPayloadBytes > 65_000) {
             throw settings.refuse(
                     SettingKey.LINKS_UDP_PAYLOAD, "it must be between 1200 and 65000");
@@ -342,6 +352,15 @@ public record QuorateConfig(
                 enrol(settings, transport),
                 settings.duration(SettingKey.CERTIFICATES_VALIDITY),
                 announced(settings, SettingKey.LINKS_ANNOUNCE));
+    }
+
+    private static int udpPayloadBytes(Settings settings) {
+        if (!settings.text(SettingKey.LINKS_UDP_PAYLOAD).equals("auto")) {
+            return settings.count(SettingKey.LINKS_UDP_PAYLOAD);
+        }
+        return LOOPBACK.matcher(settings.text(SettingKey.LINKS_LISTEN)).matches()
+                ? LOOPBACK_PAYLOAD_BYTES
+                : UDP_PAYLOAD_BYTES;
     }
 
     /// The enrolment address: by default the links address, unless the links use TCP themselves.
@@ -433,7 +452,16 @@ public record QuorateConfig(
 
     /// Interval at which the states of replicas are compared; zero for only on request.
     public Duration checkInterval() {
-        String text = textOf(SettingKey.CHECK_INTERVAL);
+        return interval(SettingKey.CHECK_INTERVAL);
+    }
+
+    /// Longest time for which a request waits for others; zero for never.
+    public Duration batchWait() {
+        return interval(SettingKey.RAFT_BATCH_WAIT);
+    }
+
+    private Duration interval(SettingKey key) {
+        String text = textOf(key);
         return text.equals("off") ? Duration.ZERO : SettingType.duration(text);
     }
 

@@ -25,7 +25,11 @@ public enum SettingKey {
             "addresses of cluster nodes, in any order: tried for peers that do not respond at their"
                     + " last address, for example after all nodes have moved"),
     LINKS_UDP_PAYLOAD(
-            "links.udp-payload", SettingType.COUNT, "1350", "largest UDP payload sent, in bytes"),
+            "links.udp-payload",
+            SettingType.AUTOMATIC_COUNT,
+            "auto",
+            "largest UDP payload sent, in bytes; auto for 1350, or 16000 if links.listen is a"
+                    + " loopback address. Use 8900 if all paths have jumbo frames"),
     LINKS_TRANSPORT(
             "links.transport",
             SettingType.TRANSPORT,
@@ -59,6 +63,12 @@ public enum SettingKey {
             SettingType.DURATION,
             "400ms",
             "shortest time without a leader before an election; at least twice the heartbeat"),
+    RAFT_BATCH_WAIT(
+            "raft.batch-wait",
+            SettingType.INTERVAL,
+            "4ms",
+            "longest time for which a request on a busy node waits for others, to share fsyncs and"
+                    + " packets with them"),
     RAFT_KEEP_ENTRIES(
             "raft.keep-entries",
             SettingType.COUNT,

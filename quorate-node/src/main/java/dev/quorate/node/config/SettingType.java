@@ -19,6 +19,7 @@ enum SettingType {
     SIZE("a positive size such as 512, 64KiB, 64MiB or 4GB"),
     AUTOMATIC_SIZE("a size such as 1536MiB or 8GiB, or auto"),
     COUNT("a whole number above 0"),
+    AUTOMATIC_COUNT("a whole number above 0, or auto"),
     ADDRESS("host:port such as 127.0.0.1:7101 or [::1]:7101, or nothing"),
     ADDRESSES("comma-separated addresses such as 10.0.0.1:7101, node2:7101, or nothing"),
     ENGINE("rocksdb or memory"),
@@ -55,6 +56,7 @@ enum SettingType {
             case SIZE -> AmountText.bytes(text) > 0;
             case AUTOMATIC_SIZE -> text.equals("auto") || SIZE.accepts(text);
             case COUNT -> isCount(text);
+            case AUTOMATIC_COUNT -> text.equals("auto") || isCount(text);
             case ADDRESS -> text.isEmpty() || isAddress(text);
             case ADDRESSES ->
                     text.isEmpty()
@@ -81,7 +83,7 @@ enum SettingType {
         return switch (this) {
             case INTERVAL, ENGINE, TRANSPORT, ORDER, ADMISSION, CONSISTENCY, FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
-            case AUTOMATIC_SIZE -> value.equalsIgnoreCase("auto") ? "auto" : value;
+            case AUTOMATIC_SIZE, AUTOMATIC_COUNT -> value.equalsIgnoreCase("auto") ? "auto" : value;
             case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
         };
     }

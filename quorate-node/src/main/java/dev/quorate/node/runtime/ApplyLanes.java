@@ -15,12 +15,14 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The lanes that own the state machines. Each group has its own worker, and stays on the same
 /// lane.
@@ -29,7 +31,7 @@ public final class ApplyLanes {
     private final Queue<StateMachineWorker> workers = new ConcurrentLinkedQueue<>();
     private final List<SharedLane<ForStateMachine>> lanes = new ArrayList<>();
 
-    private final Map<GroupId, Long> workedNanos = new ConcurrentHashMap<>();
+    private final Map<GroupId, AtomicLong> workedNanos = new ConcurrentHashMap<>();
 
     private final StoredSizes sizes;
 
@@ -44,6 +46,7 @@ public final class ApplyLanes {
     /// Starts the lanes.
     ///
     /// @param flushEvery interval at which applied commands are made durable
+    /// @param announce runs after a series of completions
     public static ApplyLanes start(
             StateMachineFactory factory,
             SnapshotExchange snapshots,
@@ -51,7 +54,8 @@ public final class ApplyLanes {
             CheckResources checks,
             int lanes,
             Duration flushEvery,
-            Completions completions) {
+            Completions completions,
+            Runnable announce) {
         LaneLog log = LaneLogger.of(StateMachineWorker.class);
         long everyNanos = flushEvery.toNanos();
         // nodes that start together should not flush together
@@ -77,6 +81,7 @@ public final class ApplyLanes {
                             ForStateMachine::group,
                             all::measured,
                             () -> all.sizes.measure(lane),
+                            announce,
                             factory.mayChangeThreads()));
         }
         return all;
@@ -86,13 +91,15 @@ public final class ApplyLanes {
     private LaneWorker<ForStateMachine> measured(GroupId group) {
         StateMachineWorker worker = source.create(group);
         workers.add(worker);
+        AtomicLong worked = new AtomicLong();
+        workedNanos.put(group, worked);
         return new LaneWorker<>() {
             @Override
             public long process(Moment now, Queue<ForStateMachine> queue) {
                 boolean hasWork = !queue.isEmpty();
                 long waitNanos = worker.process(now, queue);
                 if (hasWork) {
-                    workedNanos.merge(group, System.nanoTime() - now.nanos(), Long::sum);
+                    worked.addAndGet(System.nanoTime() - now.nanos());
                 }
                 return waitNanos;
             }
@@ -116,7 +123,9 @@ public final class ApplyLanes {
 
     /// How long the state machine of each group has worked. Any thread.
     Map<GroupId, Long> workedNanos() {
-        return workedNanos;
+        Map<GroupId, Long> all = new HashMap<>();
+        workedNanos.forEach((group, nanos) -> all.put(group, nanos.get()));
+        return all;
     }
 
     /// Why the machines can never give vShards away; empty if they may. Any thread.
@@ -126,7 +135,12 @@ public final class ApplyLanes {
                 : factory.whyNotMovable();
     }
 
-    /// Queues an effect on its group's lane.
+    /// Starts the queued effects.
+    void wake() {
+        lanes.forEach(SharedLane::wake);
+    }
+
+    /// Queues an effect on its group's lane. It may wait until [#wake].
     void submit(ForStateMachine effect) {
         lanes.get((int) (effect.group().value() % lanes.size())).submit(effect);
     }

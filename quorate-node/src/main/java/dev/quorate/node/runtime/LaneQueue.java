@@ -20,6 +20,11 @@ public final class LaneQueue<T> {
         signal.raise();
     }
 
+    /// Adds work for which a [#nudge] follows. Any thread.
+    void add(T work) {
+        queue.offer(work);
+    }
+
     /// Ends an [#await] without adding work.
     public void nudge() {
         signal.raise();

@@ -1,7 +1,9 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
 import dev.quorate.lane.Completions;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscArrayQueue;
 import org.jctools.queues.MpscUnboundedArrayQueue;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// (peers repeat them), and excess client requests are refused.
 public final class Mailbox implements Completions {
     private static final int CHUNK = 1024;
+    private static final int SMALL_BYTES = 16 << 10;
 
     private final MpscUnboundedArrayQueue<NodeInput> completions =
             new MpscUnboundedArrayQueue<>(CHUNK);
@@ -19,6 +22,8 @@ public final class Mailbox implements Completions {
     private final MpscArrayQueue<ClientRequest> clients;
     private final AtomicLong peerBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
+    private final AtomicInteger missingWrites = new AtomicInteger();
+    private final AtomicInteger missingReads = new AtomicInteger();
     private final Bounds bounds;
     private final Runnable wake;
 
@@ -48,6 +53,22 @@ public final class Mailbox implements Completions {
         wake.run();
     }
 
+    /// Like [#post], but results of entries and queries may wait until [#announceResults].
+    public void postResult(NodeInput completion) {
+        if (completion instanceof NodeInput.Applied || completion instanceof NodeInput.Answered) {
+            completions.offer(completion);
+        } else {
+            post(completion);
+        }
+    }
+
+    /// Wakes the reactor if results wait. Any thread.
+    public void announceResults() {
+        if (!completions.isEmpty()) {
+            wake.run();
+        }
+    }
+
     /// Queues a message from a peer.
     ///
     /// @param bytes encoded size of the message
@@ -71,8 +92,27 @@ public final class Mailbox implements Completions {
             clientBytes.addAndGet(-bytes);
             return false;
         }
-        wake.run();
+        AtomicInteger missing =
+                switch (request.input()) {
+                    case NodeInput.Write _, NodeInput.SessionWrite _ -> missingWrites;
+                    case NodeInput.Read read when read.level() instanceof ReadLevel.Linearizable ->
+                            missingReads;
+                    default -> null;
+                };
+        if (missing == null
+                || bytes > SMALL_BYTES
+                || missing.get() <= 1
+                || missing.decrementAndGet() < 1) {
+            wake.run();
+        }
         return true;
+    }
+
+    /// From now on only the last of so many requests wakes the reactor; see
+    /// [dev.quorate.core.NodeCore#missingInBatch].
+    void expect(int writes, int reads) {
+        missingWrites.set(writes);
+        missingReads.set(reads);
     }
 
     @Nullable NodeInput pollCompletion() {

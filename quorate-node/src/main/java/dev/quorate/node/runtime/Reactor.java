@@ -389,6 +389,7 @@ public final class Reactor implements RequestQueue {
             journalTurn = new ArrayList<>();
         }
         parts.outbox().flush();
+        parts.machines().wake();
         if (!answered.isEmpty()) {
             long nowNanos = System.nanoTime();
             for (Answered answer : answered) {
@@ -404,6 +405,10 @@ public final class Reactor implements RequestQueue {
     /// @param onlyDeadline this turn had no input, only a deadline: if the core's deadline is still
     ///   in the past, a short wait avoids a busy loop
     private long waitNanos(boolean onlyDeadline) {
+        parts.mailbox()
+                .expect(
+                        core.missingInBatch(/* isWrite= */ true),
+                        core.missingInBatch(/* isWrite= */ false));
         if (parts.outbox().hasNotSent() || !parts.mailbox().isEmpty()) {
             return 0;
         }

@@ -2,10 +2,9 @@ package dev.quorate.node.runtime;
 
 import dev.quorate.lane.LaneWorker;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.GroupTable;
 import dev.quorate.types.Moment;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,6 +32,9 @@ final class SharedLane<T> {
     /// groups.
     private static final int LONG_CALLS_MAX = 32;
 
+    /// A busy lane announces its results at this interval.
+    private static final long ANNOUNCE_NANOS = 500_000;
+
     /// Interval of the turns of a lane without workers.
     private static final long EMPTY_NANOS = 1_000_000_000;
 
@@ -40,6 +42,7 @@ final class SharedLane<T> {
     private final Function<T, GroupId> groupOf;
     private final Function<GroupId, LaneWorker<T>> workers;
     private final Runnable whenAlone;
+    private final Runnable announce;
     private final boolean hasSpare;
     private final LaneQueue<T> queue = new LaneQueue<>();
     private final AtomicReference<@Nullable Call> running = new AtomicReference<>();
@@ -51,9 +54,10 @@ final class SharedLane<T> {
     private volatile boolean hasEnded;
 
     // used by the owner only
-    private final Map<GroupId, Member> members = new HashMap<>();
+    private final GroupTable<Member> members = new GroupTable<>();
     private final ArrayDeque<Member> behind = new ArrayDeque<>();
     private final TreeSet<Member> timers = new TreeSet<>(this::byTime);
+    private long announcedNanos = System.nanoTime();
 
     /// A worker, and its state in the lane.
     private final class Member {
@@ -89,32 +93,45 @@ final class SharedLane<T> {
             Function<T, GroupId> groupOf,
             Function<GroupId, LaneWorker<T>> workers,
             Runnable whenAlone,
+            Runnable announce,
             boolean hasSpare) {
         this.hasSpare = hasSpare;
         this.name = name;
         this.groupOf = groupOf;
         this.workers = workers;
         this.whenAlone = whenAlone;
+        this.announce = announce;
     }
 
     /// Starts the threads.
     ///
     /// @param workers creates the worker of a group, at its first work
     /// @param whenAlone runs between calls, while no worker of the lane runs
+    /// @param announce tells the receiver of the results that there are some; runs after a series
+    ///   of calls
     /// @param hasSpare false if workers must stay on one thread
     static <T> SharedLane<T> start(
             String name,
             Function<T, GroupId> groupOf,
             Function<GroupId, LaneWorker<T>> workers,
             Runnable whenAlone,
+            Runnable announce,
             boolean hasSpare) {
-        SharedLane<T> lane = new SharedLane<>(name, groupOf, workers, whenAlone, hasSpare);
+        SharedLane<T> lane =
+                new SharedLane<>(name, groupOf, workers, whenAlone, announce, hasSpare);
         lane.spawn(lane::own);
         return lane;
     }
 
+    /// Queues work, which may wait until [#wake].
     void submit(T work) {
-        queue.put(work);
+        queue.add(work);
+    }
+
+    void wake() {
+        if (!queue.isEmpty()) {
+            queue.nudge();
+        }
     }
 
     /// Ends the lane after the queued work; [#join] waits for it.
@@ -144,7 +161,7 @@ final class SharedLane<T> {
                 isOwner = turn();
             }
             if (isOwner) {
-                members.values().forEach(member -> member.worker.close(Reactor.now()));
+                members.forEach(member -> member.worker.close(Reactor.now()));
             }
         } finally {
             if (isOwner) {
@@ -167,9 +184,13 @@ final class SharedLane<T> {
             call.member.isAway = false;
             ended(call);
         }
-        if (!timers.isEmpty()
-                && System.nanoTime() - timers.first().dueNanos >= 0
-                && !call(timers.first())) {
+        long nowNanos = System.nanoTime();
+        boolean isTimerDue = !timers.isEmpty() && nowNanos - timers.first().dueNanos >= 0;
+        if (isTimerDue || nowNanos - announcedNanos >= ANNOUNCE_NANOS) {
+            announcedNanos = nowNanos;
+            announce.run();
+        }
+        if (isTimerDue && !call(timers.first())) {
             return false;
         }
         Member late = behind.poll();
@@ -188,9 +209,11 @@ final class SharedLane<T> {
             whenAlone.run();
         }
         if (queue.isEmpty() && behind.isEmpty()) {
+            announce.run();
             queue.await(
                     timers.isEmpty() ? EMPTY_NANOS : timers.first().dueNanos - System.nanoTime(),
                     () -> returned.isEmpty() && !isDrained());
+            announcedNanos = System.nanoTime();
         }
         return true;
     }

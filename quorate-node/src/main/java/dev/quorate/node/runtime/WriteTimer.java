@@ -5,10 +5,9 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.GroupTable;
 import dev.quorate.types.Moment;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// nodes agree.
 final class WriteTimer {
     /// When each outstanding batch of a group was passed to its state machine, oldest first.
-    private final Map<GroupId, ArrayDeque<Long>> applying = new HashMap<>();
+    private final GroupTable<ArrayDeque<Long>> applying = new GroupTable<>();
 
     /// The same for the batch whose results are being processed; 0 for none.
     private long appliedSinceNanos;
@@ -30,7 +29,7 @@ final class WriteTimer {
                     applying.computeIfAbsent(group, _ -> new ArrayDeque<>(2)).add(nowNanos);
             // earlier batches may stay without a result
             case NodeEffect.Open _, NodeEffect.Restore _, NodeEffect.Drop _ ->
-                    applying.remove(effect.group());
+                    applying.set(effect.group(), null);
             case NodeEffect.ForStateMachine _ -> {}
         }
     }

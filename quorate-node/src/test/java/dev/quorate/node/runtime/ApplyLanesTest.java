@@ -7,6 +7,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
+import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.Drop;
 import dev.quorate.core.NodeEffect.Open;
@@ -68,7 +69,8 @@ class ApplyLanesTest {
                     CheckResources.WITHOUT_FILES,
                     1,
                     Duration.ofHours(1),
-                    posted::add);
+                    posted::add,
+                    () -> {});
 
     @AfterEach
     void close() {
@@ -81,8 +83,9 @@ class ApplyLanesTest {
 
     @Test
     void onlyCommandsAndTicksReachTheMachineAndOnlyCommandsHaveResults() throws Exception {
-        lanes.submit(new Open(G1));
-        lanes.submit(
+        submit(lanes, new Open(G1));
+        submit(
+                lanes,
                 new Apply(
                         G1,
                         List.of(
@@ -90,7 +93,7 @@ class ApplyLanesTest {
                                 entry(2, Entry.Kind.COMMAND, "a"),
                                 entry(3, Entry.Kind.TICK, ""),
                                 entry(4, Entry.Kind.COMMAND, "b"))));
-        lanes.submit(query(9, Bytes.EMPTY, 4, 4, Long.MAX_VALUE));
+        submit(lanes, query(9, Bytes.EMPTY, 4, 4, Long.MAX_VALUE));
 
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         assertThat(next())
@@ -101,9 +104,9 @@ class ApplyLanesTest {
 
     @Test
     void everyApplyIsCompletedByItself() throws Exception {
-        lanes.submit(new Open(G1));
+        submit(lanes, new Open(G1));
         for (long index = 1; index <= 50; index++) {
-            lanes.submit(new Apply(G1, List.of(entry(index, Entry.Kind.COMMAND, "a"))));
+            submit(lanes, new Apply(G1, List.of(entry(index, Entry.Kind.COMMAND, "a"))));
         }
 
         assertThat(next()).isInstanceOf(Opened.class);
@@ -117,12 +120,12 @@ class ApplyLanesTest {
 
     @Test
     void aThrowingApplyStopsItsGroupAndNoOther() throws Exception {
-        lanes.submit(new Open(G1));
-        lanes.submit(new Open(G2));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "throw"))));
-        lanes.submit(new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
-        lanes.submit(new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "b"))));
-        lanes.submit(new Apply(G2, List.of(entry(2, Entry.Kind.COMMAND, "c"))));
+        submit(lanes, new Open(G1));
+        submit(lanes, new Open(G2));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "throw"))));
+        submit(lanes, new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
+        submit(lanes, new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "b"))));
+        submit(lanes, new Apply(G2, List.of(entry(2, Entry.Kind.COMMAND, "c"))));
 
         lanes.close();
         assertThat(posted)
@@ -169,16 +172,18 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofMillis(20),
-                        posted::add);
-        lanes.submit(new Open(G1));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         try {
-            lanes.submit(query(7, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
-            lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
-            lanes.submit(query(8, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
+            submit(lanes, query(7, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
+            submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
+            submit(lanes, query(8, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
             for (int i = 2; i <= 1_024; i++) {
-                lanes.submit(new Open(new GroupId(i)));
-                lanes.submit(
+                submit(lanes, new Open(new GroupId(i)));
+                submit(
+                        lanes,
                         new Apply(new GroupId(i), List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
             }
             for (int flushed = 0; flushed < 1_023; ) {
@@ -212,9 +217,10 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         2,
                         Duration.ofHours(1),
-                        posted::add);
+                        posted::add,
+                        () -> {});
 
-        lanes.submit(new Open(G1));
+        submit(lanes, new Open(G1));
 
         assertThat(next())
                 .isInstanceOfSatisfying(
@@ -233,15 +239,16 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofMillis(20),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
 
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next()).isInstanceOf(Applied.class);
         assertThat(next()).isEqualTo(new Flushed(G1, 1));
 
-        lanes.submit(new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "b"))));
+        submit(lanes, new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "b"))));
         lanes.close();
         assertThat(posted).last().isEqualTo(new Flushed(G1, 2));
     }
@@ -257,12 +264,13 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
-        lanes.submit(query(7, Bytes.utf8("!"), 1, 1, Long.MAX_VALUE));
-        lanes.submit(query(8, Bytes.utf8("k"), 1, 1, 1));
-        lanes.submit(query(9, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
+        submit(lanes, query(7, Bytes.utf8("!"), 1, 1, Long.MAX_VALUE));
+        submit(lanes, query(8, Bytes.utf8("k"), 1, 1, 1));
+        submit(lanes, query(9, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
 
         next();
         next();
@@ -295,9 +303,10 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(query(7, Bytes.EMPTY, 0, 9, 5));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, query(7, Bytes.EMPTY, 0, 9, 5));
 
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next()).isEqualTo(new Answered(7, G1, Bytes.utf8("as of 5")));
@@ -328,11 +337,13 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
+                        posted::add,
+                        () -> {});
         Bytes once =
                 new SessionCommand(new SessionKey(1, 2, 3, 4, 1_000), Bytes.utf8("n+")).encode();
-        lanes.submit(new Open(G1));
-        lanes.submit(
+        submit(lanes, new Open(G1));
+        submit(
+                lanes,
                 new Apply(
                         G1, List.of(session(1, once), session(2, once), session(3, Bytes.EMPTY))));
 
@@ -342,14 +353,14 @@ class ApplyLanesTest {
                 .containsExactly(value("1"), new EntryResult.Repeated(Bytes.utf8("1")));
         assertThat(applied.results().get(2)).isInstanceOf(EntryResult.Refused.class);
         assertThat(applied.remembered().sessions().count()).isEqualTo(1);
-        lanes.submit(new Open(G2));
-        lanes.submit(new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "!"))));
+        submit(lanes, new Open(G2));
+        submit(lanes, new Apply(G2, List.of(entry(1, Entry.Kind.COMMAND, "!"))));
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next()).isInstanceOf(ApplyFailed.class);
 
         // when the second becomes the first's snapshot
-        lanes.submit(new TakeSnapshot(G1));
-        lanes.submit(query(5, Bytes.utf8("n"), 3, 3, Long.MAX_VALUE));
+        submit(lanes, new TakeSnapshot(G1));
+        submit(lanes, query(5, Bytes.utf8("n"), 3, 3, Long.MAX_VALUE));
         assertThat(next()).isEqualTo(new Answered(5, G1, Bytes.utf8("1")));
         assertThat(snapshot.position).isEqualTo(new LogPosition(1, 3));
         SnapshotMeta meta =
@@ -359,8 +370,8 @@ class ApplyLanesTest {
                         Configuration.of(List.of(new Member(new NodeId(1), new ReplicaId(1)))),
                         snapshot.content.length,
                         Bytes.wrap(new byte[SnapshotMeta.DIGEST_BYTES]));
-        lanes.submit(new Restore(G2, meta));
-        lanes.submit(new Apply(G2, List.of(session(4, once))));
+        submit(lanes, new Restore(G2, meta));
+        submit(lanes, new Apply(G2, List.of(session(4, once))));
 
         // then it goes on, and still knows what was written
         assertThat(next()).isEqualTo(new Restored(G2, meta));
@@ -376,8 +387,8 @@ class ApplyLanesTest {
 
     @Test
     void aMachineThatHasAppliedNothingYetHasNoPositionToTakeASnapshotAt() throws Exception {
-        lanes.submit(new Open(G1));
-        lanes.submit(new TakeSnapshot(G1));
+        submit(lanes, new Open(G1));
+        submit(lanes, new TakeSnapshot(G1));
 
         assertThat(next()).isInstanceOf(Opened.class);
         assertThat(next())
@@ -400,12 +411,13 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
+                        posted::add,
+                        () -> {});
 
         // when it is opened, and asked for a snapshot before anything else was applied
-        lanes.submit(new Open(G1, new LogPosition(4, 7), 700));
-        lanes.submit(new TakeSnapshot(G1));
-        lanes.submit(query(1, Bytes.EMPTY, 7, 7, Long.MAX_VALUE));
+        submit(lanes, new Open(G1, new LogPosition(4, 7), 700));
+        submit(lanes, new TakeSnapshot(G1));
+        submit(lanes, query(1, Bytes.EMPTY, 7, 7, Long.MAX_VALUE));
 
         // then
         assertThat(next()).isEqualTo(new Opened(G1, 7));
@@ -426,12 +438,13 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
-        lanes.submit(new Drop(G1));
-        lanes.submit(new Open(G1));
-        lanes.submit(query(5, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
+        submit(lanes, new Drop(G1));
+        submit(lanes, new Open(G1));
+        submit(lanes, query(5, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
 
         next();
         next();
@@ -453,15 +466,16 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofMillis(20),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
 
         // then the node is told, and queries are answered
         assertThat(next()).isEqualTo(new StateRoom(G1, true));
         assertThat(lanes.trouble()).contains("the disk is full");
-        lanes.submit(query(9, Bytes.EMPTY, 0, 0, Long.MAX_VALUE));
+        submit(lanes, query(9, Bytes.EMPTY, 0, 0, Long.MAX_VALUE));
         assertThat(next()).isEqualTo(new Answered(9, G1, Bytes.EMPTY));
 
         // and once there is room, what waited is done
@@ -488,15 +502,16 @@ class ApplyLanesTest {
                         CheckResources.WITHOUT_FILES,
                         1,
                         Duration.ofHours(1),
-                        posted::add);
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
+                        posted::add,
+                        () -> {});
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, KeptResults.NONE));
-        lanes.submit(new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "back"))));
+        submit(lanes, new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "back"))));
         // given before anybody heard of that
-        lanes.submit(new Apply(G1, List.of(entry(3, Entry.Kind.COMMAND, "c"))));
-        lanes.submit(query(9, Bytes.EMPTY, 1, 1, Long.MAX_VALUE));
+        submit(lanes, new Apply(G1, List.of(entry(3, Entry.Kind.COMMAND, "c"))));
+        submit(lanes, query(9, Bytes.EMPTY, 1, 1, Long.MAX_VALUE));
 
         // then the node hears of it, and nothing is answered from what is missing
         assertThat(next()).isEqualTo(new WentBack(G1));
@@ -506,8 +521,8 @@ class ApplyLanesTest {
                         failed -> assertThat(failed.code()).isEqualTo(Outcome.Code.OVERLOADED));
 
         // and when it says so, the machine is opened again, and takes what it lacks
-        lanes.submit(new Open(G1));
-        lanes.submit(new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
+        submit(lanes, new Open(G1));
+        submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "a"))));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         assertThat(next()).isEqualTo(new Applied(G1, 1, List.of(value("1")), 77, KeptResults.NONE));
         assertThat(opened).hasSize(2);
@@ -580,5 +595,10 @@ class ApplyLanesTest {
         public void flush() {
             durable = applied;
         }
+    }
+
+    private static void submit(ApplyLanes to, NodeEffect.ForStateMachine effect) {
+        to.submit(effect);
+        to.wake();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.sim.cluster;
 
+import dev.quorate.core.BatchLimits;
 import dev.quorate.core.BootHistory;
 import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.GroupStatus;
@@ -225,6 +226,10 @@ public final class SimStorage {
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
         // runs of applications are shorter
         core.compareStatesEvery(world.checkInterval.dividedBy(world.application == null ? 1 : 3));
+        if (config.self().value() % 2 == 0) {
+            // so that the few clients of a run are a load
+            core.limitBatches(new BatchLimits(BatchLimits.DEFAULT.waitNanos(), 3));
+        }
         if (world.application != null) {
             world.application.configure(core);
         }

@@ -102,6 +102,8 @@ final class StoreOracle implements StoreMachine.Observer {
     private final Map<KvWrite, Sent> open = new HashMap<>();
 
     private Consumer<Effect> effects = this::extend;
+    private final Map<KvWrite, Sent> everSent = new HashMap<>();
+    private boolean isRecovering;
     private int openClears;
     private int clears;
 
@@ -127,7 +129,8 @@ final class StoreOracle implements StoreMachine.Observer {
     /// Passes the effects of new entries to `receiver` instead of the histories; null ends that.
     void divert(@Nullable Consumer<Effect> receiver) {
         effects = receiver == null ? this::extend : receiver;
-        if (receiver != null) {
+        isRecovering = receiver != null;
+        if (isRecovering) {
             earlier.putAll(applied);
             applied.clear();
         }
@@ -151,6 +154,7 @@ final class StoreOracle implements StoreMachine.Observer {
                                 .toArray());
         if (write != null) {
             open.put(write, sent);
+            everSent.put(write, sent);
         }
         if (isClear) {
             openClears++;
@@ -242,7 +246,8 @@ final class StoreOracle implements StoreMachine.Observer {
     }
 
     private void written(GroupId group, KvWrite write, long stampMicros) {
-        Sent sent = open.get(write);
+        // a deposed leader that survives has entries that the lost replicas had replaced
+        Sent sent = open.getOrDefault(write, isRecovering ? everSent.get(write) : null);
         if (sent != null) {
             effects.accept(
                     new Effect(

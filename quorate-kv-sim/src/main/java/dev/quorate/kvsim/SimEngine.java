@@ -22,6 +22,8 @@ final class SimEngine implements Engine {
 
     private long lastWrite;
     private long flushStarted;
+    private @Nullable Runnable background;
+    private int reads;
 
     /// The engine after a crash that loses the last `lost` writes.
     SimEngine without(int lost) {
@@ -42,7 +44,19 @@ final class SimEngine implements Engine {
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return rows.get(key);
+        Bytes value = rows.get(key);
+        Runnable due = ++reads % 4 == 0 ? background : null;
+        if (due != null) {
+            background = null;
+            due.run();
+        }
+        return value;
+    }
+
+    /// The write happens a few reads later, unless its buffer cannot wait for it.
+    @Override
+    public void inBackground(Runnable write) {
+        background = write;
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class KvServerOptions {
             Math.max(
                     2L * Limits.SMALL_ANSWER_BYTES_MAX,
                     Runtime.getRuntime().maxMemory() / HEAP_PART);
-    private int threads = 2;
+    private int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
     private CommandOrder order = CommandOrder.CONNECTION;
     private Bytes password = Bytes.EMPTY;
     private Duration slowThreshold = Duration.ofMillis(100);

@@ -49,8 +49,14 @@ public interface Engine extends RowSource, AutoCloseable {
         return true;
     }
 
-    /// Passes writes that wait in a buffer to the store below, so that the next flush by any user
-    /// of the store includes them.
+    /// Runs a write of a buffer, now or on another thread. It need not run at all: the buffer does
+    /// that if it cannot wait.
+    default void inBackground(Runnable write) {
+        write.run();
+    }
+
+    /// Starts to pass writes that wait in a buffer to the store below, so that the next flush by
+    /// any user of the store includes them.
     default void writeOut() {}
 
     /// Verifies that a write, and so everything read since, was not lost.

@@ -1,37 +1,32 @@
 package dev.quorate.kv.engine;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Counted reference to an engine, which is closed with its last reference. Thread-safe.
 public final class EngineReference implements AutoCloseable {
-    /// Memory for the buffers of all groups: a quarter for unwritten rows, the rest for recent
-    /// ones.
-    private static final long BUFFERS_MAX =
-            Math.min(Runtime.getRuntime().maxMemory() / 8, 256L << 20);
-
-    /// Limit for the unwritten rows of one group: commands wait while they are written.
-    private static final long UNWRITTEN_MAX = 1 << 20;
+    /// Memory for the caches of all groups.
+    private static final long BUFFERS_MAX = Runtime.getRuntime().maxMemory() / 6;
 
     private final Engine engine;
-    private final RecentRows recent;
-    private final long bufferBytes;
+    private final CacheMemory memory;
     private final Runnable afterwards;
     private final AtomicInteger users;
     private final AtomicLong recordedBytes;
     private final AtomicBoolean released = new AtomicBoolean();
+    private final List<RowBuffer> buffers = new CopyOnWriteArrayList<>();
 
     private EngineReference(
             Engine engine,
-            RecentRows recent,
-            long bufferBytes,
+            CacheMemory memory,
             Runnable afterwards,
             AtomicInteger users,
             AtomicLong recordedBytes) {
         this.engine = engine;
-        this.recent = recent;
-        this.bufferBytes = bufferBytes;
+        this.memory = memory;
         this.afterwards = afterwards;
         this.users = users;
         this.recordedBytes = recordedBytes;
@@ -49,9 +44,13 @@ public final class EngineReference implements AutoCloseable {
 
     /// Like [#first(Engine, Runnable)], with this much memory for the buffers of all groups.
     public static EngineReference first(Engine engine, Runnable afterwards, long bufferBytes) {
-        RecentRows recent = new RecentRows(bufferBytes * 3 / 4);
+
         return new EngineReference(
-                engine, recent, bufferBytes, afterwards, new AtomicInteger(1), new AtomicLong());
+                engine,
+                new CacheMemory(bufferBytes),
+                afterwards,
+                new AtomicInteger(1),
+                new AtomicLong());
     }
 
     /// The engine; must not be used after [#close()].
@@ -60,13 +59,11 @@ public final class EngineReference implements AutoCloseable {
     }
 
     /// The engine as seen by one group, with a buffer that shares its memory with those of the
-    /// other users.
+    /// other users. It is closed with this reference.
     public RowBuffer buffered() {
-        return new RowBuffer(engine, recent, this::unwrittenBytesMax);
-    }
-
-    private long unwrittenBytesMax() {
-        return Math.min(UNWRITTEN_MAX, bufferBytes / 4 / Math.max(1, users.get()));
+        RowBuffer buffer = new RowBuffer(engine, memory);
+        buffers.add(buffer);
+        return buffer;
     }
 
     /// Memory for the changes that all users record for archives.
@@ -81,13 +78,17 @@ public final class EngineReference implements AutoCloseable {
         if (users.getAndUpdate(n -> n == 0 ? 0 : n + 1) == 0) {
             throw new IllegalStateException("the store is closed");
         }
-        return new EngineReference(engine, recent, bufferBytes, afterwards, users, recordedBytes);
+        return new EngineReference(engine, memory, afterwards, users, recordedBytes);
     }
 
     /// Releases the reference. Harmless when repeated.
     @Override
     public void close() {
-        if (released.compareAndSet(false, true) && users.decrementAndGet() == 0) {
+        if (released.getAndSet(true)) {
+            return;
+        }
+        buffers.forEach(RowBuffer::close);
+        if (users.decrementAndGet() == 0) {
             engine.close();
             afterwards.run();
         }

@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,6 +68,10 @@ public final class RocksEngine implements Engine {
     private final ExecutorService flusher =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("quorate-flush").daemon().factory());
+
+    private final ExecutorService writer =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("quorate-write").daemon().factory());
 
     /// Range of writes that were lost when the database was reopened: after the first number, up to
     /// the second. Some of them may be durable nevertheless.
@@ -228,13 +231,13 @@ public final class RocksEngine implements Engine {
     public long write(WriteSet set) {
         db.reopenIfStuck(this::recordLostWrites);
         try (WriteBatch batch = new WriteBatch()) {
-            for (Map.Entry<Bytes, Optional<Bytes>> row : set.rows().entrySet()) {
-                if (row.getValue().isPresent()) {
-                    batch.put(row.getKey().toByteArray(), row.getValue().get().toByteArray());
+            set.forEach((key, value) -> {
+                if (value == null) {
+                    batch.delete(key);
                 } else {
-                    batch.delete(row.getKey().toByteArray());
+                    batch.put(key, value);
                 }
-            }
+            });
             return db.use(open -> {
                 requireKept(set.after());
                 write(open, batch);
@@ -245,6 +248,11 @@ public final class RocksEngine implements Engine {
         } catch (RocksDBException e) {
             throw failure("write to", e);
         }
+    }
+
+    @Override
+    public void inBackground(Runnable write) {
+        writer.execute(write);
     }
 
     /// Writes without waiting, if possible. RocksDB delays writes when compactions fall behind, and
@@ -304,6 +312,8 @@ public final class RocksEngine implements Engine {
             if (flushed >= upTo) {
                 return;
             }
+            // one file is enough for all groups that have prepared this flush
+            CompletableFuture.runAsync(() -> {}, writer).join();
             long covered = writes.get();
             try {
                 db.<@Nullable Void>use(open -> {
@@ -411,6 +421,7 @@ public final class RocksEngine implements Engine {
     @Override
     public void close() {
         flusher.close();
+        writer.close();
         db.close();
         flushOptions.close();
         writeOptions.close();

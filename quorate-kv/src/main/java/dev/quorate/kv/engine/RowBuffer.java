@@ -1,32 +1,31 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// One group's access to the engine that it shares with other groups. Collects the group's writes
-/// and keeps the rows that it used last, because a call of the engine costs far more than a look
-/// into a map.
+/// One group's access to the engine that it shares with other groups, through a write-back
+/// [RowCache]: a call of the engine costs far more than a look into a table, and a row that changes
+/// often is written once (ADR 58).
 ///
-/// Writes reach the engine together, in one atomic write, before a [View], a flush, or when they
+/// Changes reach the engine together, in one atomic write, before a [View], a flush, or when they
 /// are large: since nothing is durable before [#flush], a crash loses no more than without the
-/// buffer, namely a suffix of the group's writes. Not thread-safe.
+/// buffer, namely a suffix of the group's writes. At most one such write runs in the background.
+/// Not thread-safe.
 public final class RowBuffer implements Engine {
+
     private final Engine engine;
-    private final LongSupplier bytesMax;
-    private final UnwrittenRows unwritten = new UnwrittenRows();
-    private final RecentRows recent;
+    private final CacheMemory memory;
+    private final RowCache cache;
 
     /// The rows of the engine, and those with the unwritten changes. Both have removed rows.
     private final RemovedRanges stored;
 
     private final RemovedRanges merged;
 
-    /// Rows that were read, with their latest values.
-    private RecentRows.Part known;
-
+    private @Nullable Writing writing;
     private long lastInEngine;
     private long lastWrite;
 
@@ -43,89 +42,178 @@ public final class RowBuffer implements Engine {
 
     private long startingInEngine;
 
+    /// Changes on their way to the engine.
+    ///
+    /// @param upTo the last write that they include
+    /// @param task gives the number of the engine's write
+    private record Writing(RowBatch rows, long upTo, FutureTask<Long> task) {}
+
     /// @param engine no other user writes the rows of this one
-    /// @param recent cache that other users of the engine share
-    /// @param bytesMax memory for unwritten rows; may change
-    RowBuffer(Engine engine, RecentRows recent, LongSupplier bytesMax) {
+    /// @param memory shared with the other users of the engine
+    RowBuffer(Engine engine, CacheMemory memory) {
         this.engine = engine;
-        this.recent = recent;
-        this.bytesMax = bytesMax;
+        this.memory = memory;
+        cache = new RowCache(memory);
+        memory.add(cache);
         stored = new RemovedRanges(engine);
-        merged = new RemovedRanges(RowMerge.over(stored, unwritten::sorted));
-        known = recent.new Part();
+        merged = new RemovedRanges(RowMerge.over(stored, cache::sortedChanges));
         lastInEngine = engine.lastWrite();
         lastWrite = lastInEngine;
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return known.get(key, this::read).orElse(null);
-    }
-
-    private Optional<Bytes> read(Bytes key) {
-        return unwritten.get(key, unchanged -> Optional.ofNullable(engine.get(unchanged)));
+        return cache.get(key, engine);
     }
 
     @Override
     public void scan(Bytes from, Bytes to, Visitor visitor) {
+        var _ = finishWriting();
         merged.scan(from, to, visitor);
     }
 
     @Override
     public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+        var _ = finishWriting();
         merged.scanBack(from, to, visitor);
     }
 
     @Override
     public long write(WriteSet set) {
         // the caller may have read rows that are older than the lost ones
-        engine.requireKept(lastInEngine);
-        if (!isPartial && unwritten.bytes() > bytesMax.getAsLong()) {
-            writeOut();
+        requireKept(lastWrite);
+        memory.reclaim();
+        if (!isPartial && (cache.hasRefused() || cache.isOverBudget())) {
+            writeNow();
         }
         isPartial = set.isPartial();
-        for (Map.Entry<Bytes, Optional<Bytes>> row : set.rows().entrySet()) {
-            known.replace(row.getKey(), row.getValue());
-            unwritten.put(row.getKey(), row.getValue());
-            merged.changed(row.getKey(), row.getValue().isPresent());
+        cache.change(set.rows());
+        if (!merged.isEmpty()) {
+            set.rows().forEach((key, value) -> merged.changed(key, value.isPresent()));
         }
-        return ++lastWrite;
+        lastWrite++;
+        if (!isPartial && cache.isDue()) {
+            writeOut();
+        }
+        return lastWrite;
     }
 
-    /// Passes all rows to the engine. If it refuses them, they remain here.
+    /// Starts to pass all rows to the engine. If it refuses them, they remain here.
     @Override
     public void writeOut() {
-        if (unwritten.isEmpty()) {
+        if (finishWriting() == null) {
+            startWriting().ifPresent(engine::inBackground);
+        }
+    }
+
+    private void writeNow() {
+        var _ = finishWriting();
+        var _ = startWriting();
+        Throwable failure = finishWriting();
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        if (failure != null) {
+            throw (RuntimeException) failure;
+        }
+    }
+
+    /// @return what writes the changes; empty if there are none
+    private Optional<Runnable> startWriting() {
+        if (!cache.hasChanges()) {
             writtenOut = lastWrite;
-            return;
+            return Optional.empty();
         }
-        WriteSet set = new WriteSet();
-        set.after(lastInEngine);
-        unwritten.copyTo(set);
-        lastInEngine = engine.write(set);
+        RowBatch rows = cache.takeChanges();
         if (!stored.isEmpty()) {
-            set.rows().forEach((key, value) -> stored.changed(key, value.isPresent()));
+            rows.forEach((key, value) -> stored.changed(Bytes.wrap(key), value != null));
         }
-        unwritten.clear();
         merged.clear();
-        writtenOut = lastWrite;
+        WriteSet set = new WriteSet(rows);
+        set.after(lastInEngine);
+        FutureTask<Long> task =
+                new FutureTask<>(
+                        () -> {
+                            long number = engine.write(set);
+                            rows.clear();
+                            return number;
+                        }) {
+                    @Override
+                    protected void done() {
+                        // only now: a read that misses a row in the cache must learn the number of
+                        // its
+                        // write
+                        if (state() == State.SUCCESS) {
+                            cache.written(rows);
+                        }
+                    }
+                };
+        writing = new Writing(rows, lastWrite, task);
+        return Optional.of(task);
+    }
+
+    /// Waits for the write in the background, or runs it if it has not begun.
+    ///
+    /// @return why it has failed; null if it has not
+    private @Nullable Throwable finishWriting() {
+        Writing last = writing;
+        if (last == null) {
+            return null;
+        }
+        writing = null;
+        last.task().run();
+        try {
+            lastInEngine = await(last.task());
+            writtenOut = last.upTo();
+            cache.written(last.rows());
+            return null;
+        } catch (ExecutionException failure) {
+            cache.refused(last.rows());
+            last.rows().clear();
+            return failure.getCause();
+        }
+    }
+
+    private static long await(FutureTask<Long> task) throws ExecutionException {
+        boolean isInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return task.get();
+                } catch (InterruptedException _) {
+                    isInterrupted = true;
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /// Makes sure that the engine has a write.
+    private void writeUpTo(long write) {
+        if (write > writtenOut) {
+            var _ = finishWriting();
+        }
+        if (write > writtenOut) {
+            writeNow();
+        }
     }
 
     @Override
     public long removeRange(Bytes from, Bytes to) {
-        writeOut();
-        known = recent.new Part();
+        writeNow();
+        cache.clear();
         lastInEngine = engine.removeRange(from, to);
         return ++lastWrite;
     }
 
     @Override
     public void flush(long upTo) {
-        engine.requireKept(lastInEngine);
+        requireKept(upTo);
         if (flushed < upTo) {
-            if (upTo > writtenOut) {
-                writeOut();
-            }
+            writeUpTo(upTo);
             engine.flush(lastInEngine);
             flushed = writtenOut;
         }
@@ -133,10 +221,8 @@ public final class RowBuffer implements Engine {
 
     @Override
     public void startFlush(long upTo) {
-        engine.requireKept(lastInEngine);
-        if (upTo > writtenOut) {
-            writeOut();
-        }
+        requireKept(upTo);
+        writeUpTo(upTo);
         if (upTo > starting) {
             starting = writtenOut;
             startingInEngine = lastInEngine;
@@ -154,6 +240,9 @@ public final class RowBuffer implements Engine {
 
     @Override
     public void requireKept(long write) {
+        if (writing != null && writing.task().isDone()) {
+            var _ = finishWriting();
+        }
         engine.requireKept(lastInEngine);
     }
 
@@ -169,7 +258,7 @@ public final class RowBuffer implements Engine {
 
     @Override
     public View view() {
-        writeOut();
+        writeNow();
         return engine.view();
     }
 
@@ -184,9 +273,10 @@ public final class RowBuffer implements Engine {
     /// Drops rows that were not written. The engine remains open.
     @Override
     public void close() {
-        unwritten.clear();
+        var _ = finishWriting();
+        memory.remove(cache);
+        cache.clear();
         stored.clear();
         merged.clear();
-        known = recent.new Part();
     }
 }

@@ -17,6 +17,36 @@ public final class WriteSet {
     private long after;
     private boolean isPartial;
 
+    /// Changes that are not in `rows` yet.
+    private @Nullable RowBatch batch;
+
+    /// Receives changes. The arrays are its own.
+    @FunctionalInterface
+    interface RowVisitor<E extends Exception> {
+        /// Receives a row; its value is null if it is removed.
+        void row(byte[] key, byte @Nullable [] value) throws E;
+    }
+
+    /// An empty set.
+    public WriteSet() {}
+
+    /// The changes of a batch, to which nothing may be added.
+    WriteSet(RowBatch batch) {
+        this.batch = batch;
+    }
+
+    /// Visits the changes; a later one of a row replaces an earlier one.
+    <E extends Exception> void forEach(RowVisitor<E> visitor) throws E {
+        if (batch != null) {
+            batch.forEach(visitor);
+        }
+        for (Map.Entry<Bytes, Optional<Bytes>> row : rows.entrySet()) {
+            visitor.row(
+                    row.getKey().toByteArray(),
+                    row.getValue().map(Bytes::toByteArray).orElse(null));
+        }
+    }
+
     /// Marks the set as a part of a larger change: a [RowBuffer] passes it on only together with
     /// the next set.
     public void partial(boolean isContinued) {
@@ -86,20 +116,20 @@ public final class WriteSet {
         return replaced.keySet();
     }
 
-    /// Adds changes; an empty value means that the row is removed.
-    void putAll(Map<Bytes, Optional<Bytes>> changes) {
-        changes.forEach(this::put);
-    }
-
     /// The changes, in the order in which their rows were first changed; empty means removed.
     public Map<Bytes, Optional<Bytes>> rows() {
+        if (batch != null) {
+            batch.forEach((key, value) ->
+                    put(Bytes.wrap(key), Optional.ofNullable(value).map(Bytes::wrap)));
+            batch = null;
+        }
         return rows;
     }
 
     /// Size of the changes, in bytes.
     public long bytes() {
         long bytes = 0;
-        for (Map.Entry<Bytes, Optional<Bytes>> row : rows.entrySet()) {
+        for (Map.Entry<Bytes, Optional<Bytes>> row : rows().entrySet()) {
             bytes += row.getKey().length() + row.getValue().map(Bytes::length).orElse(0);
         }
         return bytes;
@@ -107,6 +137,6 @@ public final class WriteSet {
 
     /// Whether there are no changes.
     public boolean isEmpty() {
-        return rows.isEmpty();
+        return rows().isEmpty();
     }
 }

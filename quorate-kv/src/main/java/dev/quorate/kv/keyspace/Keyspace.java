@@ -51,6 +51,12 @@ public final class Keyspace {
     private long lastWrite;
     private long writtenBytes;
 
+    /// What an entry has last read from the engine, until the next write: most commands read their
+    /// key again when they change it.
+    private @Nullable StoredKey lastRead;
+
+    private record StoredKey(Bytes key, Bytes row, @Nullable Cell cell) {}
+
     /// Whether a data row is replaced as it is, by a move or a transaction.
     private boolean isMoving;
 
@@ -220,7 +226,7 @@ public final class Keyspace {
                 && !(cell.isCollection() && cell.stamp() == old.stamp())) {
             leaveFields(key, old);
         }
-        Bytes row = rows.data(key);
+        Bytes row = dataRow(key);
         Bytes content = cell.encode();
         work.write(row, content.length());
         pending.put(row, content);
@@ -381,7 +387,7 @@ public final class Keyspace {
         if (old.isCollection() && !isMoving && !keepsElements) {
             leaveFields(key, old);
         }
-        Bytes row = rows.data(key);
+        Bytes row = dataRow(key);
         work.write(row, 0);
         pending.remove(row);
         changed.put(key, Optional.empty());
@@ -667,6 +673,7 @@ public final class Keyspace {
         }
         pending = new WriteSet();
         changed.clear();
+        lastRead = null;
         fields.clear();
         expiries.written();
     }
@@ -676,6 +683,7 @@ public final class Keyspace {
         work.written();
         pending = new WriteSet();
         changed.clear();
+        lastRead = null;
         fields.clear();
         status = storedStatus();
         expiries.load(remembered());
@@ -704,7 +712,19 @@ public final class Keyspace {
         if (change != null) {
             return change.orElse(null);
         }
-        Bytes row = engine.get(rows.data(key));
-        return row == null ? null : Cell.decode(row);
+        if (lastRead != null && lastRead.key().equals(key)) {
+            return lastRead.cell();
+        }
+        Bytes row = rows.data(key);
+        Bytes content = engine.get(row);
+        Cell cell = content == null ? null : Cell.decode(content);
+        if (held == null && entryMicros != 0) {
+            lastRead = new StoredKey(key, row, cell);
+        }
+        return cell;
+    }
+
+    private Bytes dataRow(Bytes key) {
+        return lastRead != null && lastRead.key().equals(key) ? lastRead.row() : rows.data(key);
     }
 }

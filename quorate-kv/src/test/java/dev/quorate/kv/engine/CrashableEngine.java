@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class CrashableEngine implements Engine {
     private long starting;
     private long lostAfter = Long.MAX_VALUE;
     private long lostUpTo;
+    private Executor background = Runnable::run;
 
     /// An empty engine.
     public CrashableEngine() {
@@ -261,5 +263,15 @@ public final class CrashableEngine implements Engine {
     @Override
     public void close() {
         // tests read the rows afterwards
+    }
+
+    /// Sets what runs the writes of buffers.
+    void runInBackground(Executor executor) {
+        background = executor;
+    }
+
+    @Override
+    public void inBackground(Runnable write) {
+        background.execute(write);
     }
 }

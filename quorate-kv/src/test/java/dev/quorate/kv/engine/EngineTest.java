@@ -33,7 +33,7 @@ class EngineTest {
             case MEMORY -> new MemoryEngine();
             case ROCKS -> RocksEngine.open(directory);
             case CRASHABLE -> new CrashableEngine();
-            case BUFFERED -> new RowBuffer(new MemoryEngine(), new RecentRows(100), () -> 25);
+            case BUFFERED -> new RowBuffer(new MemoryEngine(), new CacheMemory(400));
         };
     }
 

@@ -74,8 +74,7 @@ class RemovedRangesTest {
         RowBuffer buffer =
                 new RowBuffer(
                         new ScratchEngine(plain) /* keeps removed rows */,
-                        new RecentRows(1 << 20),
-                        () -> 1 << 20);
+                        new CacheMemory(1 << 20));
         WriteSet removals = new WriteSet();
         for (int i = 0; i < 100; i++) {
             removals.remove(row(i, 2));

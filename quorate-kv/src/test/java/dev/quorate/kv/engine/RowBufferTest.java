@@ -6,54 +6,145 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.StorageFull;
 import dev.quorate.types.Bytes;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RowBufferTest {
-    /// After random operations there are the same rows as in a map, wherever they are.
+    /// After random operations of groups that share memory, each has the same rows as a map,
+    /// wherever they are, whenever writes in the background happen, and also if the engine refuses
+    /// some.
     @Test
     void answersLikeAMap() {
         for (long seed = 1; seed <= 500; seed++) {
             Random random = new Random(seed);
-            int limit = random.nextInt(30_000);
-            MemoryEngine engine = new MemoryEngine();
-            RowBuffer buffer = new RowBuffer(engine, new RecentRows(limit), () -> limit / 40);
-            NavigableMap<Bytes, Bytes> expected = new TreeMap<>(RowOrder.UNSIGNED);
-            for (int step = 0; step < 200; step++) {
-                Bytes from = key(random);
-                Bytes to = key(random);
-                switch (random.nextInt(6)) {
-                    case 0, 1 -> buffer.write(change(random, expected));
-                    case 2 ->
-                            assertThat(buffer.get(from))
-                                    .as("seed %s, step %s", seed, step)
-                                    .isEqualTo(expected.get(from));
-                    case 3 -> {
-                        if (random.nextInt(5) == 0 && RowOrder.UNSIGNED.compare(from, to) < 0) {
-                            buffer.removeRange(from, to);
-                            expected.subMap(from, to).clear();
-                        }
-                    }
-                    case 4 ->
-                            assertThat(rows(buffer, from, to, random.nextInt(1, 12)))
-                                    .as("seed %s, step %s", seed, step)
-                                    .isEqualTo(firstOf(part(expected, from, to)));
-                    default ->
-                            assertThat(rowsBack(buffer, from, to, random.nextInt(1, 12)))
-                                    .as("seed %s, step %s", seed, step)
-                                    .isEqualTo(firstOf(part(expected, from, to).descendingMap()));
+            CacheMemory memory = new CacheMemory(random.nextInt(1 << random.nextInt(8, 16)));
+            List<Group> groups = List.of(new Group(memory), new Group(memory));
+            for (int step = 0; step < 400; step++) {
+                Group group = groups.get(random.nextInt(groups.size()));
+                try {
+                    act(group, random, "seed " + seed + ", step " + step);
+                } catch (StorageFull _) {
+                    // the operation has changed nothing
                 }
             }
-            buffer.flush(buffer.lastWrite());
-            assertThat(rows(engine, key(0), key(99), Integer.MAX_VALUE))
-                    .as("seed %s", seed)
-                    .isEqualTo(List.copyOf(expected.entrySet()));
+            for (Group group : groups) {
+                group.engine.fullAfter(Long.MAX_VALUE);
+                group.buffer.flush(group.buffer.lastWrite());
+                assertThat(rows(group.engine, key(0), key(99), Integer.MAX_VALUE))
+                        .as("seed %s", seed)
+                        .isEqualTo(List.copyOf(group.expected.entrySet()));
+                group.buffer.close();
+            }
+            assertThat(memory.usedBytes()).as("seed %s", seed).isZero();
         }
+    }
+
+    private static final class Group {
+        final CrashableEngine engine = new CrashableEngine();
+        final NavigableMap<Bytes, Bytes> expected = new TreeMap<>(RowOrder.UNSIGNED);
+        final List<Runnable> background = new ArrayList<>();
+        final RowBuffer buffer;
+
+        Group(CacheMemory memory) {
+            engine.runInBackground(background::add);
+            buffer = new RowBuffer(engine, memory);
+        }
+    }
+
+    private void act(Group group, Random random, String where) {
+        RowBuffer buffer = group.buffer;
+        NavigableMap<Bytes, Bytes> expected = group.expected;
+        Bytes from = key(random);
+        Bytes to = key(random);
+        switch (random.nextInt(40)) {
+            case 0 -> {
+                if (RowOrder.UNSIGNED.compare(from, to) < 0) {
+                    buffer.removeRange(from, to);
+                    expected.subMap(from, to).clear();
+                }
+            }
+            case 1 ->
+                    assertThat(rows(buffer, from, to, random.nextInt(1, 12)))
+                            .as(where)
+                            .isEqualTo(firstOf(part(expected, from, to)));
+            case 2 ->
+                    assertThat(rowsBack(buffer, from, to, random.nextInt(1, 12)))
+                            .as(where)
+                            .isEqualTo(firstOf(part(expected, from, to).descendingMap()));
+            case 3, 4 -> group.engine.fullAfter(random.nextInt(3) == 0 ? 0 : Long.MAX_VALUE);
+            case 5, 6, 7 -> group.background.forEach(Runnable::run);
+            case 8 -> buffer.writeOut();
+            default -> {
+                if (random.nextBoolean()) {
+                    NavigableMap<Bytes, Bytes> next = new TreeMap<>(expected);
+                    buffer.write(change(random, next));
+                    expected.clear();
+                    expected.putAll(next);
+                }
+                assertThat(buffer.get(from)).as(where).isEqualTo(expected.get(from));
+            }
+        }
+    }
+
+    @Test
+    void groupsOnSeveralThreadsReadTheirOwnWritesWithinTheMemory(@TempDir Path directory) {
+        int bytesMax = 4 << 20;
+        CacheMemory memory = new CacheMemory(bytesMax);
+        try (Engine engine = RocksEngine.open(directory);
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            IntStream.range(0, 4)
+                    .mapToObj(group ->
+                            CompletableFuture.runAsync(
+                                    () -> {
+                                        Random random = new Random(group);
+                                        RowBuffer buffer = new RowBuffer(engine, memory);
+                                        Map<Bytes, Bytes> expected = new HashMap<>();
+                                        for (int step = 0; step < 10_000; step++) {
+                                            Bytes key =
+                                                    Bytes.utf8(group + ":" + random.nextInt(2_000));
+                                            assertThat(buffer.get(key))
+                                                    .isEqualTo(expected.get(key));
+                                            expected.put(
+                                                    key,
+                                                    Bytes.utf8(
+                                                            (step + " ")
+                                                                    .repeat(random.nextInt(400))));
+                                            WriteSet set = new WriteSet();
+                                            set.put(key, expected.get(key));
+                                            buffer.write(set);
+                                            assertThat(memory.usedBytes())
+                                                    .isLessThan(3L * bytesMax);
+                                        }
+                                        buffer.close();
+                                    },
+                                    threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void aRowThatChangesOftenIsWrittenOnce() {
+        MemoryEngine engine = new MemoryEngine();
+        RowBuffer buffer = new RowBuffer(engine, new CacheMemory(4_000));
+        for (int i = 0; i < 1_000; i++) {
+            buffer.write(one(1));
+        }
+        buffer.flush(buffer.lastWrite());
+
+        assertThat(engine.lastWrite()).isOne();
     }
 
     private int most;
@@ -130,36 +221,23 @@ class RowBufferTest {
     }
 
     @Test
-    void rowsThatAreOnlyWrittenDoNotDisplaceThoseThatAreRead() {
-        MemoryEngine engine = new MemoryEngine();
-        engine.write(one(1));
-        RowBuffer buffer = new RowBuffer(engine, new RecentRows(4_000), () -> 1_000);
-        assertThat(buffer.get(key(1))).isEqualTo(key(1));
-
-        for (int i = 2; i < 99; i++) {
-            buffer.write(one(i));
-        }
-
-        // the buffer does not ask the engine again
-        WriteSet behind = new WriteSet();
-        behind.remove(key(1));
-        engine.write(behind);
-        assertThat(buffer.get(key(1))).isEqualTo(key(1));
-    }
-
-    @Test
     void aBusyGroupUsesTheMemoryThatIdleOnesDoNotNeed() {
-        // given: memory for a dozen rows, shared by many groups
+        // given: memory for a few dozen rows, which groups that are idle now have filled
         MemoryEngine engine = new MemoryEngine();
-        RecentRows recent = new RecentRows(4_800);
+        CacheMemory memory = new CacheMemory(4_800);
+        for (int i = 0; i < 99; i++) {
+            engine.write(one(i));
+        }
         List<RowBuffer> groups = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            groups.add(new RowBuffer(engine, recent, () -> 0));
+            groups.add(new RowBuffer(engine, memory));
+            for (int row = 0; row < 10; row++) {
+                assertThat(groups.getLast().get(key(row))).isNotNull();
+            }
         }
         RowBuffer busy = groups.getFirst();
-        for (int i = 0; i < 10; i++) {
-            busy.write(one(i));
-            assertThat(busy.get(key(i))).isEqualTo(key(i));
+        for (int i = 0; i < 100; i++) {
+            assertThat(busy.get(key(i % 10))).isEqualTo(key(i % 10));
         }
 
         // when the rows change where the group does not see it
@@ -178,21 +256,21 @@ class RowBufferTest {
     @Test
     void aClosedBufferLeavesNothingToTheNextOneOfTheSameGroup() {
         MemoryEngine engine = new MemoryEngine();
-        RecentRows recent = new RecentRows(4_000);
-        RowBuffer first = new RowBuffer(engine, recent, () -> 1_000);
+        CacheMemory memory = new CacheMemory(4_000);
+        RowBuffer first = new RowBuffer(engine, memory);
         first.write(one(1));
         assertThat(first.get(key(1))).isEqualTo(key(1));
 
         first.close();
 
-        assertThat(new RowBuffer(engine, recent, () -> 1_000).get(key(1))).isNull();
+        assertThat(new RowBuffer(engine, memory).get(key(1))).isNull();
     }
 
     @Test
     void whatAFullEngineRefusesRemainsReadable() {
         // given
         CrashableEngine engine = new CrashableEngine();
-        RowBuffer buffer = new RowBuffer(engine, new RecentRows(0), () -> 0);
+        RowBuffer buffer = new RowBuffer(engine, new CacheMemory(0));
         engine.fullAfter(0);
         buffer.write(one(1));
 
@@ -213,7 +291,7 @@ class RowBufferTest {
     @Test
     void refusesToContinueAfterLostWrites() {
         CrashableEngine engine = new CrashableEngine();
-        RowBuffer buffer = new RowBuffer(engine, new RecentRows(1_000), () -> 250);
+        RowBuffer buffer = new RowBuffer(engine, new CacheMemory(1_000));
         buffer.write(one(1));
         buffer.view().close(); // passes the row to the engine
         buffer.write(one(2));

@@ -3,74 +3,69 @@ package dev.quorate.kv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.types.Bytes;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RowTableTest {
-    private static final int OWNERS = 3;
 
-    private final RowTable table = new RowTable();
+    private final CacheMemory memory = new CacheMemory(1 << 20);
+    private final RowTable table = new RowTable(memory);
 
-    private record Row(int owner, Optional<Bytes> value) {}
-
+    /// Keys of few letters have long common prefixes, and are prefixes of each other.
     @Test
-    @Tag("full")
-    void answersLikeAMapAfterRandomChanges() {
-        for (long seed = 1; seed <= 200; seed++) {
+    void aBatchHasTheLastChangeOfEachRowInOrder() {
+        for (long seed = 1; seed <= 100; seed++) {
             Random random = new Random(seed);
-            int keys = 1 << random.nextInt(1, 12);
-            int longest = random.nextInt(20) == 0 ? 300_000 : 1 << random.nextInt(1, 11);
-            Map<Bytes, Row> expected = new HashMap<>();
-            for (int step = 0; step < 2_000; step++) {
-                Bytes key = Bytes.utf8("key " + random.nextInt(keys));
-                if (random.nextInt(500) == 0) {
-                    table.clear();
-                    expected.clear();
-                } else if (random.nextBoolean()) {
-                    Row row = new Row(random.nextInt(OWNERS), value(random, longest));
-                    table.put(row.owner(), key, row.value());
-                    expected.put(key, row);
+            int longest = seed % 25 == 0 ? 300_000 : 1 << random.nextInt(1, 9);
+            int keyBytes = 1 << random.nextInt(1, 6);
+            Map<Bytes, Optional<Bytes>> expected = new TreeMap<>(RowOrder.UNSIGNED);
+            RowBatch batch = new RowBatch(memory);
+            for (int step = 0; step < 300; step++) {
+                Bytes key = key(random, keyBytes);
+                Bytes value =
+                        random.nextInt(4) == 0
+                                ? null
+                                : Bytes.utf8(step + "x".repeat(random.nextInt(longest)));
+                table.put(key, RowTable.hash(key), value, /* isChange= */ true);
+                expected.put(key, Optional.ofNullable(value));
+                assertThat(table.value(table.find(key, RowTable.hash(key)))).isEqualTo(value);
+                if (step % 100 == 99) {
+                    table.takeChanges(batch::add);
                 }
-                int found = table.find(key);
-                assertThat(found == RowTable.NONE ? null : row(found))
-                        .as("seed %s, step %s", seed, step)
-                        .isEqualTo(expected.get(key));
             }
-            Map<Bytes, Optional<Bytes>> all = new HashMap<>();
-            table.forEach((key, value) -> assertThat(all.put(key, value)).isNull());
-            assertThat(all).as("seed %s", seed).hasSize(expected.size());
-            expected.forEach((key, row) -> assertThat(all).containsEntry(key, row.value()));
+
+            assertThat(new WriteSet(batch).rows())
+                    .as("seed %s", seed)
+                    .containsExactlyEntriesOf(expected);
             table.clear();
-            assertThat(table.isEmpty()).isTrue();
+            batch.clear();
+            assertThat(memory.usedBytes()).isZero();
         }
     }
 
     @Test
     void changesOfTheSameLengthNeedNoMemory() {
         Bytes key = Bytes.utf8("counter");
-        table.put(0, key, Optional.of(Bytes.utf8("100")));
+        int hash = RowTable.hash(key);
+        table.put(key, hash, Bytes.utf8("100"), /* isChange= */ true);
         long bytes = table.bytes();
+
         for (int i = 101; i < 999; i++) {
-            table.put(0, key, Optional.of(Bytes.utf8("" + i)));
+            table.put(key, hash, Bytes.utf8("" + i), /* isChange= */ true);
         }
+
         assertThat(table.bytes()).isEqualTo(bytes);
-        assertThat(table.value(table.find(key))).contains(Bytes.utf8("998"));
+        assertThat(table.value(table.find(key, hash))).isEqualTo(Bytes.utf8("998"));
     }
 
-    private Row row(int number) {
-        return new Row(table.owner(number), table.value(number));
-    }
-
-    private static Optional<Bytes> value(Random random, int longest) {
-        if (random.nextInt(4) == 0) {
-            return Optional.empty();
+    private static Bytes key(Random random, int bytesMax) {
+        byte[] key = new byte[random.nextInt(bytesMax)];
+        for (int i = 0; i < key.length; i++) {
+            key[i] = (byte) (random.nextInt(8) == 0 ? random.nextInt(-1, 2) : 0);
         }
-        byte[] content = new byte[random.nextInt(longest)];
-        random.nextBytes(content);
-        return Optional.of(Bytes.wrap(content));
+        return Bytes.wrap(key);
     }
 }

@@ -107,6 +107,8 @@ public final class Main implements Runnable {
     /// Runs a command and exits.
     public static void main(String[] args) {
         NodeLog.forCommands();
+        // Netty takes a stack trace for every 128th buffer
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // file names, Redis replies and metrics have numbers, and for some languages Java writes
         // them with other digits
         Locale.setDefault(Locale.ENGLISH);

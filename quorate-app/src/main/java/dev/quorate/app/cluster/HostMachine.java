@@ -35,6 +35,16 @@ public record HostMachine(long memoryBytes, int processors, int devNodes) {
         }
     }
 
+    /// Whether Linux gives transparent huge pages to programs that ask for them.
+    static boolean hasHugePages() {
+        try {
+            return !Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+                    .contains("[never]");
+        } catch (IOException otherSystem) {
+            return false;
+        }
+    }
+
     /// The nodes that share the machine.
     int nodes() {
         return Math.max(1, devNodes);

@@ -27,6 +27,11 @@ public final class JvmOptions {
     /// With a smaller heap, G1's own memory matters more than its shorter pauses.
     private static final long G1_HEAP_MIN = 1_024 * MIB;
 
+    /// Huge pages save TLB misses, which cost most in virtual machines, and waste some memory.
+    private static final long HUGE_PAGES_HEAP_MIN = 2_048 * MIB;
+
+    private static final String HUGE_PAGES = "UseTransparentHugePages";
+
     private static final String SERIAL = "-XX:+UseSerialGC";
 
     /// The goal for pauses is far below the election timeout.
@@ -62,7 +67,14 @@ public final class JvmOptions {
         Path directory = directoryIn(arguments);
         HostMachine machine = HostMachine.of(directory);
         long heap = chosen.orElseGet(() -> MemoryPlan.of(request(directory), machine).heapBytes());
-        return options(chosen, heap, hasCollector ? List.of() : collector(heap, machine));
+        List<String> options =
+                options(chosen, heap, hasCollector ? List.of() : collector(heap, machine));
+        if (heap >= HUGE_PAGES_HEAP_MIN
+                && HostMachine.hasHugePages()
+                && !inherited.contains(HUGE_PAGES)) {
+            options.add("-XX:+" + HUGE_PAGES);
+        }
+        return options;
     }
 
     private static List<String> options(OptionalLong chosen, long heap, List<String> collector) {

@@ -93,9 +93,13 @@ class MemoryPlanTest {
     @Test
     void optionsOfTheUserAreNotContradicted() {
         List<String> start = List.of("start", "--dir", directory.toString());
-        assertThat(JvmOptions.of(start, "-Xmx1g -Xmx16G", ""))
+        assertThat(JvmOptions.of(start, "-Xmx1g -Xmx16G", "-XX:-UseTransparentHugePages"))
                 .containsExactly("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50");
-        assertThat(JvmOptions.of(start, "-Xmx4g", "-XX:+UseZGC")).isEmpty();
+        assertThat(JvmOptions.of(start, "-Xmx4g", "-XX:+UseZGC"))
+                .isEqualTo(
+                        HostMachine.hasHugePages()
+                                ? List.of("-XX:+UseTransparentHugePages")
+                                : List.of());
         assertThat(JvmOptions.of(List.of("status"), "-XX:+UseG1GC", ""))
                 .containsExactly("-Xmx1024m");
     }

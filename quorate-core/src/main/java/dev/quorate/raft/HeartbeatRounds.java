@@ -28,7 +28,7 @@ final class HeartbeatRounds {
     private static final int SKIPPED_BEATS_MAX = 4;
 
     /// Rounds count as frequent while the last confirmed one is younger than this.
-    private static final long BUSY_NANOS = 20_000_000;
+    private static final long BUSY_NANOS = 10_000_000;
 
     private final Replica replica;
     private final Log log;

@@ -28,7 +28,7 @@ final class HeartbeatRounds {
     private static final int SKIPPED_BEATS_MAX = 4;
 
     /// Rounds count as frequent while the last confirmed one is younger than this.
-    private static final long BUSY_NANOS = 10_000_000;
+    private static final long BUSY_NANOS = 20_000_000;
 
     private final Replica replica;
     private final Log log;
@@ -112,7 +112,7 @@ final class HeartbeatRounds {
     /// the lease.
     private void startRound(Moment now, Leader leader, Effects out) {
         startRound(now, leader, leader.followers(), out);
-        leader.fullRound(leader.lease().round(), replica.commitIndex());
+        leader.fullRound(leader.lease().round());
     }
 
     /// Starts a round for the waiting reads. While rounds follow each other closely, only as many
@@ -121,11 +121,11 @@ final class HeartbeatRounds {
     void startReadRound(Moment now, Leader leader, Effects out) {
         LeaderLease lease = leader.lease();
         long sinceNanos = lease.sentNanos(Math.min(leader.confirmedRound(), lease.round()));
-        // reads and subscribers on any follower may wait for a new commit index
+        // a follower that has asked for a read index needs the commit index too
         boolean isBusy =
                 sinceNanos >= 0
                         && lease.sinceElection(now.nanos()) - sinceNanos < BUSY_NANOS
-                        && leader.commitIndexSent() == replica.commitIndex();
+                        && !leader.reads().hasFollowerWaiting();
         List<Progress> fastest = isBusy ? fastestQuorum(leader) : List.of();
         if (fastest.isEmpty()) {
             startRound(now, leader, out);

@@ -157,7 +157,6 @@ sealed interface Role {
         private final List<Progress> firstToAnswer = new ArrayList<>(2);
         private boolean isSettled;
         private long fullRound;
-        private long commitIndexSent;
         private int skippedBeats;
         private long busyBeats;
         private long lastIndexAtBeat;
@@ -317,16 +316,10 @@ sealed interface Role {
         }
 
         /// A round has gone to all followers.
-        void fullRound(long round, long commitIndex) {
-            commitIndexSent = commitIndex;
+        void fullRound(long round) {
             fullRound = round;
             skippedBeats = 0;
             firstToAnswer.clear();
-        }
-
-        /// The commit index in the last round that went to all followers.
-        long commitIndexSent() {
-            return commitIndexSent;
         }
 
         /// A voter has answered a heartbeat.

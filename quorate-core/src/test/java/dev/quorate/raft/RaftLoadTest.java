@@ -59,13 +59,12 @@ class RaftLoadTest {
     }
 
     @Test
-    void aReadSendsANewCommitIndexToAllFollowers() {
+    void aFollowerThatAsksForAReadIndexGetsTheCommitIndex() {
         leader.step(READ).receive(N3, new HeartbeatReply(1, 1));
-        write(N3);
 
-        leader.step(READ);
+        leader.receive(N2, new RaftMessage.ReadIndexRequest(1, 7, false));
 
-        assertThat(leader.sentTo(N2)).containsExactly(beat(1, 2, 2, 0));
+        assertThat(leader.sentTo(N2)).containsExactly(beat(1, 1, 2, 0));
     }
 
     @Test

@@ -112,7 +112,7 @@ final class HeartbeatRounds {
     /// the lease.
     private void startRound(Moment now, Leader leader, Effects out) {
         startRound(now, leader, leader.followers(), out);
-        leader.fullRound(leader.lease().round());
+        leader.fullRound(leader.lease().round(), replica.commitIndex());
     }
 
     /// Starts a round for the waiting reads. While rounds follow each other closely, only as many
@@ -121,11 +121,11 @@ final class HeartbeatRounds {
     void startReadRound(Moment now, Leader leader, Effects out) {
         LeaderLease lease = leader.lease();
         long sinceNanos = lease.sentNanos(Math.min(leader.confirmedRound(), lease.round()));
-        // a follower that has asked for a read index needs the commit index too
+        // reads and subscribers on any follower may wait for a new commit index
         boolean isBusy =
                 sinceNanos >= 0
                         && lease.sinceElection(now.nanos()) - sinceNanos < BUSY_NANOS
-                        && !leader.reads().hasFollowerWaiting();
+                        && leader.commitIndexSent() == replica.commitIndex();
         List<Progress> fastest = isBusy ? fastestQuorum(leader) : List.of();
         if (fastest.isEmpty()) {
             startRound(now, leader, out);

@@ -39,16 +39,6 @@ final class Reads {
         return !waiting.isEmpty();
     }
 
-    /// Whether one of them is a follower's.
-    boolean hasFollowerWaiting() {
-        for (PendingRead read : waiting) {
-            if (read.follower() != null) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /// Assigns all waiting reads to a round.
     ///
     /// @param readIndex the current commit index, up to which the reads must have applied

@@ -157,6 +157,7 @@ sealed interface Role {
         private final List<Progress> firstToAnswer = new ArrayList<>(2);
         private boolean isSettled;
         private long fullRound;
+        private long commitIndexSent;
         private int skippedBeats;
         private long busyBeats;
         private long lastIndexAtBeat;
@@ -316,10 +317,16 @@ sealed interface Role {
         }
 
         /// A round has gone to all followers.
-        void fullRound(long round) {
+        void fullRound(long round, long commitIndex) {
+            commitIndexSent = commitIndex;
             fullRound = round;
             skippedBeats = 0;
             firstToAnswer.clear();
+        }
+
+        /// The commit index in the last round that went to all followers.
+        long commitIndexSent() {
+            return commitIndexSent;
         }
 
         /// A voter has answered a heartbeat.

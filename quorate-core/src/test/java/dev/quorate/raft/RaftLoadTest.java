@@ -59,12 +59,13 @@ class RaftLoadTest {
     }
 
     @Test
-    void aFollowerThatAsksForAReadIndexGetsTheCommitIndex() {
+    void aReadSendsANewCommitIndexToAllFollowers() {
         leader.step(READ).receive(N3, new HeartbeatReply(1, 1));
+        write(N3);
 
-        leader.receive(N2, new RaftMessage.ReadIndexRequest(1, 7, false));
+        leader.step(READ);
 
-        assertThat(leader.sentTo(N2)).containsExactly(beat(1, 1, 2, 0));
+        assertThat(leader.sentTo(N2)).containsExactly(beat(1, 2, 2, 0));
     }
 
     @Test

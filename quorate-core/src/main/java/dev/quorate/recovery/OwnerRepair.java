@@ -114,6 +114,9 @@ final class OwnerRepair {
             return;
         }
         release(owner, vshard);
+        if (hasGoneBack(owner) && row(owner, vshard) == null) {
+            discardStrayRows(owner, vshard, epoch - 1);
+        }
         while (step(owner, receive) == ShardAnswer.LATER) {
             data.state(owner)
                     .apply(
@@ -155,9 +158,17 @@ final class OwnerRepair {
         for (GroupId other : tails.keySet()) {
             // without a record the group would accept writes that an old view sends there
             if (hasGoneBack(other) && row(other, vshard) == null) {
-                require(other, new ShardChange.Discard(vshard, epoch));
+                discardStrayRows(other, vshard, epoch);
             }
         }
+    }
+
+    /// Removes the rows of a vShard from a group that has no record of it. The log of a deposed
+    /// leader may have writes to a vShard, but not its arrival.
+    private void discardStrayRows(GroupId group, VShardId vshard, long lastEpoch) {
+        // the first step only creates the record; the second one removes rows
+        require(group, new ShardChange.Discard(vshard, lastEpoch - 1));
+        require(group, new ShardChange.Discard(vshard, lastEpoch));
     }
 
     private boolean hasGoneBack(GroupId group) {

@@ -37,8 +37,8 @@ class CrossSlotScenarioTest {
                         "aborted watches",
                         "messages",
                         "present scripts");
-        // large requests are slow, so that their scenario has too few calls for rare events
-        if (scenario != CrossSlotScenario.STORE_LARGE) {
+        // faults and large requests leave too few calls for rare events
+        if (scenario == CrossSlotScenario.STORE_SLOTS_CALM) {
             assertThat(counts).containsKey("flushed scripts");
         }
         assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);

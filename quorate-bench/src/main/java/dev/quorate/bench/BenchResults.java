@@ -38,8 +38,8 @@ public record BenchResults(
     /// @param operation `set`, `get`, a mix such as `ycsb-a`, `fill`, or `write` of an embedded
     ///   system
     /// @param connections of the clients; 0 for one per node
-    /// @param cpuUsPerOp processor time of all nodes per successful request, in microseconds
-    /// @param idleCpuPercent processor time per node without load, in percent of one processor
+    /// @param cpuUsPerOp CPU time of all nodes per successful request, in microseconds
+    /// @param idleCpuPercent CPU time per node without load, in percent of one CPU
     /// @param rssMib resident memory of the largest node
     /// @param peakRssMib the most resident memory of a node since its start
     /// @param threads threads of the node with the most
@@ -98,7 +98,7 @@ public record BenchResults(
         }
     }
 
-    /// The processor time of one kind of thread on one node, per request of the whole cluster.
+    /// The CPU time of one kind of thread on one node, per request of the whole cluster.
     ///
     /// @param cpuUsPerOp of all these threads, in microseconds
     /// @param busiestUsPerOp of the busiest one; its inverse is a ceiling for the throughput

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Resources used by several processes, from `/proc`.
 ///
-/// @param cpuMicros processor time of all processes since their start, in microseconds
+/// @param cpuMicros CPU time of all processes since their start, in microseconds
 /// @param rssBytes resident memory of the largest process
 /// @param peakRssBytes the most resident memory that one of them has had
 /// @param threads threads of the process with the most

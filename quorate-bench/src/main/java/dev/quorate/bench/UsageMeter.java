@@ -52,7 +52,7 @@ final class UsageMeter {
         threadTimes = readThreads().since(threadTimes);
     }
 
-    /// Processor time of all processes during the load.
+    /// CPU time of all processes during the load.
     double cpuMicros() {
         return ended.cpuMicros() - begun.cpuMicros();
     }
@@ -69,7 +69,7 @@ final class UsageMeter {
         return ended.threads();
     }
 
-    /// Processor time of each thread during the load.
+    /// CPU time of each thread during the load.
     ThreadTimes threadTimes() {
         return threadTimes;
     }

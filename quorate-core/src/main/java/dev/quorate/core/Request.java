@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Request {
     /// What the request waits for.
     enum Stage {
-        /// Further requests, with which it starts.
+        /// Its batch to fill.
         BATCHED,
         /// A leader to be known.
         PARKED,

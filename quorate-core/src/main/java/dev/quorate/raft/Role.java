@@ -54,8 +54,7 @@ sealed interface Role {
             nothingVerified = false;
         }
 
-        /// Whether no append of this leader has matched yet. Entries up to this index are applied
-        /// without waiting for further ones.
+        /// Entries up to this index are applied without waiting for further ones.
         long dueIndex() {
             return dueIndex;
         }
@@ -64,6 +63,7 @@ sealed interface Role {
             dueIndex = Math.max(dueIndex, index);
         }
 
+        /// Whether no append of this leader has matched yet.
         boolean nothingVerified() {
             return nothingVerified;
         }

@@ -91,7 +91,7 @@ public final class JvmOptions {
         if (heapBytes > SERIAL_HEAP_MAX || (hasProcessors && heapBytes >= G1_HEAP_MIN)) {
             return G1;
         }
-        // by itself the young generation grows to a third of the heap
+        // the JVM's default young generation is a third of the heap
         return heapBytes / 3 > SERIAL_YOUNG_MAX
                 ? List.of(SERIAL, "-XX:MaxNewSize=" + SERIAL_YOUNG_MAX / MIB + "m")
                 : List.of(SERIAL);

@@ -134,10 +134,6 @@ class CrashTest {
             boolean restoring = false;
             for (int i = 0; i < lines || restoring != whileRestoring; i++) {
                 String line = reader.readLine();
-                while (line != null
-                        && line.startsWith("WARN")) { // RocksDB may stall the child's writes
-                    line = reader.readLine();
-                }
                 assertThat(line).as("line %s of the child", i).isNotNull();
                 restoring = line.startsWith("restoring");
                 int space = line.indexOf(' ');

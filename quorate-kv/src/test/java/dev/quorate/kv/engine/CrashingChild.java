@@ -58,6 +58,8 @@ final class CrashingChild {
     }
 
     public static void main(String[] arguments) throws Exception {
+        // the log must not mix with the reports on standard output
+        System.setOut(System.err);
         Kind kind = Kind.valueOf(arguments[0]);
         new CrashingChild(kind.open(Path.of(arguments[1]))).run();
     }

@@ -360,6 +360,12 @@ public final class Simulation {
         return this;
     }
 
+    /// Fills a node's disk for a while, so that it cannot make room by compacting its logs.
+    public Simulation fillDiskCompletely(NodeId id, Duration span) {
+        node(id).faults().fillDiskCompletely(span.toNanos());
+        return this;
+    }
+
     /// Flips a stored bit of a node's journal, once the journal has recorded that everything is
     /// durable.
     public Simulation flipBit(NodeId id) {

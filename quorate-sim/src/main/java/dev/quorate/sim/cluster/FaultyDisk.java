@@ -59,6 +59,12 @@ public final class FaultyDisk {
                 });
     }
 
+    /// Like [#fill], and no state can be saved, so that no log can be compacted to make room.
+    void fillCompletely(long nanos) {
+        fill(nanos);
+        refusesState = true;
+    }
+
     private void restoreSpace() {
         refusesState = false;
         disk.limit(CAPACITY_BYTES);

@@ -91,6 +91,12 @@ public final class NodeFaults {
         disk.fill(nanos);
     }
 
+    /// Like [#fillDisk], and the node cannot make room by compacting its logs.
+    public void fillDiskCompletely(long nanos) {
+        event("disk completely full for " + nanos + " ns");
+        disk.fillCompletely(nanos);
+    }
+
     /// Makes every write to the disk fail until the process restarts.
     void failDisk() {
         event("disk fails");

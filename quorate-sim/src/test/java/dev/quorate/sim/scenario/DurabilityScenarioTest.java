@@ -180,7 +180,13 @@ class DurabilityScenarioTest {
         order.addFirst(first);
         // there is a spare segment, which must be used up first
         Duration span = SECOND.multipliedBy(60);
-        order.subList(0, full).forEach(node -> sim.fillDisk(node, span));
+        for (NodeId node : order.subList(0, full)) {
+            if (full < 3) { // a leader that makes room by compacting its log need not hand over
+                sim.fillDiskCompletely(node, span);
+            } else { // reads need a state that can be brought up to date
+                sim.fillDisk(node, span);
+            }
+        }
         sim.runUntil("a write to be refused", () -> sim.refused(Outcome.Code.OVERLOADED) > 0, span);
         if (full < 3) {
             nextLeader(sim, first);

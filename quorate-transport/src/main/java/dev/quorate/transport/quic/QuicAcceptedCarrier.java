@@ -35,6 +35,7 @@ final class QuicAcceptedCarrier extends ChannelInboundHandlerAdapter implements 
     private final AcceptedConnection connection;
     private final QuicChannel channel;
     private final SSLEngine engine;
+    private final DelayedAcks acks;
     private final SocketAddress remote;
     private @Nullable Channel laneZero;
 
@@ -43,7 +44,9 @@ final class QuicAcceptedCarrier extends ChannelInboundHandlerAdapter implements 
             LinkContext context,
             QuicChannel channel,
             SSLEngine engine,
-            int lanes) {
+            int lanes,
+            DelayedAcks acks) {
+        this.acks = acks;
         this.acceptor = acceptor;
         this.channel = channel;
         this.engine = engine;
@@ -78,6 +81,7 @@ final class QuicAcceptedCarrier extends ChannelInboundHandlerAdapter implements 
         Channel stream = laneZero;
         if (stream != null) {
             var _ = stream.writeAndFlush(Unpooled.wrappedBuffer(frame));
+            acks.sendNow();
         }
     }
 
@@ -93,6 +97,7 @@ final class QuicAcceptedCarrier extends ChannelInboundHandlerAdapter implements 
         var _ =
                 channel.close(
                         certified, number, Unpooled.wrappedBuffer(MessageText.utf8(sentence)));
+        acks.sendNow();
     }
 
     @Override

@@ -37,6 +37,7 @@ final class QuicServer implements PeerListener {
 
     private final Acceptor acceptor;
     private final UdpSocket socket;
+    private final DelayedAcks acks = new DelayedAcks();
 
     /// Starts to listen.
     ///
@@ -64,7 +65,7 @@ final class QuicServer implements PeerListener {
                                 new ChannelInitializer<QuicChannel>() {
                                     @Override
                                     protected void initChannel(QuicChannel channel) {
-                                        accept(acceptor, context, channel, purpose.lanes());
+                                        accept(context, channel, purpose.lanes());
                                     }
                                 })
                         .streamHandler(
@@ -75,9 +76,14 @@ final class QuicServer implements PeerListener {
                                     }
                                 })
                         .build();
+        // a port for transfers sends more than it receives
+        ChannelHandler[] handlers =
+                transfers == null
+                        ? new ChannelHandler[] {acks, codec}
+                        : new ChannelHandler[] {codec};
         this.socket =
                 UdpSocket.bind(
-                        purpose.loops(), purpose.bind(), UdpSocket.slotBytes(options), codec);
+                        purpose.loops(), purpose.bind(), UdpSocket.slotBytes(options), handlers);
     }
 
     @Override
@@ -103,11 +109,10 @@ final class QuicServer implements PeerListener {
         return engine;
     }
 
-    private static void accept(
-            Acceptor acceptor, LinkContext context, QuicChannel channel, int lanes) {
+    private void accept(LinkContext context, QuicChannel channel, int lanes) {
         QuicSslEngine engine = Objects.requireNonNull(channel.attr(ENGINE).get());
         QuicAcceptedCarrier caller =
-                new QuicAcceptedCarrier(acceptor, context, channel, engine, lanes);
+                new QuicAcceptedCarrier(acceptor, context, channel, engine, lanes, acks);
         channel.attr(CALLER).set(caller);
         channel.pipeline().addLast(caller);
     }

@@ -61,7 +61,7 @@ final class UdpSocket {
     /// @throws java.io.UncheckedIOException if the address cannot be bound; the message gives the
     ///   reason
     static UdpSocket bind(
-            EventLoopGroup group, InetSocketAddress address, int slot, ChannelHandler codec) {
+            EventLoopGroup group, InetSocketAddress address, int slot, ChannelHandler... handlers) {
         boolean epoll = Epoll.isAvailable();
         Bootstrap bootstrap =
                 new Bootstrap()
@@ -81,7 +81,7 @@ final class UdpSocket {
                                                         new FlushConsolidationHandler(
                                                                 READ_BATCH,
                                                                 /* consolidateWhenNoReadInProgress= */ true));
-                                        socket.pipeline().addLast(codec);
+                                        socket.pipeline().addLast(handlers);
                                     }
                                 });
         if (epoll) {

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// nothing on that connection until the read is complete. This handler tells it so late.
 final class DelayedAcks extends ChannelInboundHandlerAdapter {
     /// Well below QUIC's `max_ack_delay` of 25 ms, which a sender waits before it repeats packets.
-    static final long DELAY_MILLIS = 10;
+    static final long DELAY_NANOS = 10_000_000;
+
+    /// Fewer reads within one or two delays are acknowledged at once: the timer would cost an idle
+    /// node more than it saves.
+    static final int BUSY_READS = 10;
 
     /// Every path carries packets of this size.
     private static final int PACKET_BYTES_MIN = 1_200;
@@ -27,6 +31,9 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
     private long unacknowledgedBytes;
     private boolean hasHandshake;
     private boolean hasTimer;
+    private long periodNanos;
+    private int reads;
+    private int readsBefore;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -46,8 +53,9 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        boolean isBusy = countRead(context.executor().ticker().nanoTime()) >= BUSY_READS;
         // the smallest congestion window has two full packets, so no sender waits for the timer
-        if (hasHandshake || unacknowledgedBytes > largestBytes) {
+        if (!isBusy || hasHandshake || unacknowledgedBytes > largestBytes) {
             acknowledge(context);
         } else if (!hasTimer && unacknowledgedBytes > 0) {
             hasTimer = true;
@@ -56,8 +64,19 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
                         hasTimer = false;
                         acknowledge(context);
                     };
-            var _ = context.executor().schedule(late, DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context.executor().schedule(late, DELAY_NANOS, TimeUnit.NANOSECONDS);
         }
+    }
+
+    /// Returns the number of reads in this period of the delay and in the one before.
+    private int countRead(long nowNanos) {
+        long period = Math.floorDiv(nowNanos, DELAY_NANOS) * DELAY_NANOS;
+        if (period != periodNanos) {
+            readsBefore = period - periodNanos == DELAY_NANOS ? reads : 0;
+            reads = 0;
+            periodNanos = period;
+        }
+        return ++reads + readsBefore;
     }
 
     /// Ends the delay, because this side has something to send. Called on the socket's loop.

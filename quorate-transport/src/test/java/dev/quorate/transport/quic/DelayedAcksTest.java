@@ -22,7 +22,7 @@ class DelayedAcksTest {
     private int acks;
 
     @BeforeEach
-    void countAcks() {
+    void countAcksOfABusySocket() {
         socket.freezeTime();
         socket.pipeline()
                 .addLast(
@@ -32,17 +32,23 @@ class DelayedAcksTest {
                                 acks++;
                             }
                         });
+        for (int read = 1; read < DelayedAcks.BUSY_READS; read++) {
+            receive(SHORT_HEADER, 100);
+        }
+        socket.releaseInbound();
+        acks = 0;
     }
 
     @Test
     void smallPacketsAreDeliveredAtOnceAndShareOneLateAck() {
         for (int round = 1; round <= 2; round++) {
-            receive(SHORT_HEADER, 100);
-            receive(SHORT_HEADER, 100);
-            assertThat(socket.inboundMessages()).hasSize(2 * round);
+            for (int read = 0; read < DelayedAcks.BUSY_READS; read++) {
+                receive(SHORT_HEADER, 100);
+            }
+            assertThat(socket.inboundMessages()).hasSize(DelayedAcks.BUSY_READS * round);
             assertThat(acks).isEqualTo(round - 1);
 
-            socket.advanceTimeBy(DelayedAcks.DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            socket.advanceTimeBy(DelayedAcks.DELAY_NANOS, TimeUnit.NANOSECONDS);
             socket.runPendingTasks();
             assertThat(acks).isEqualTo(round);
         }
@@ -55,6 +61,16 @@ class DelayedAcksTest {
         }
 
         assertThat(acks).isEqualTo(3);
+    }
+
+    @Test
+    void aQuietSocketNeedsNoTimer() {
+        socket.advanceTimeBy(2 * DelayedAcks.DELAY_NANOS, TimeUnit.NANOSECONDS);
+
+        receive(SHORT_HEADER, 100);
+
+        assertThat(acks).isOne();
+        assertThat(socket.runScheduledPendingTasks()).isNegative();
     }
 
     @Test

@@ -148,8 +148,8 @@ public final class Bench implements Callable<Integer> {
             split = ",",
             description =
                     "Other systems to measure in the same run: redis (alone and as a chain),"
-                            + " redis-chain, valkey (two replicas and WAITAOF), etcd; with --embedded"
-                            + " yardstick, jraft, ratis, aeron, etcd.")
+                        + " redis-chain, valkey (two replicas and WAITAOF), etcd; with --embedded"
+                        + " yardstick, jraft, ratis, aeron, etcd.")
     private List<String> peers = List.of();
 
     @Option(

@@ -39,8 +39,8 @@ enum Program {
         if (!isInstalled()) {
             throw new CommandFailure(
                     ("%s is not on the PATH. Install it from Debian (apt-get install %s), or from"
-                                    + " conda-forge (micromamba create -p DIR -c conda-forge %s) and add"
-                                    + " DIR/bin to the PATH.")
+                         + " conda-forge (micromamba create -p DIR -c conda-forge %s) and add"
+                         + " DIR/bin to the PATH.")
                             .formatted(command, debianPackage, condaPackage));
         }
     }

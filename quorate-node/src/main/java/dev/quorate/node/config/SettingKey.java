@@ -197,7 +197,7 @@ public enum SettingKey {
             SettingType.CONSISTENCY,
             "linearizable",
             "how a leader makes sure that it still leads before it replies to a Redis client: it"
-                    + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
+                + " asks other nodes, or trusts its lease, which is faster but depends on clocks"),
     REDIS_READONLY(
             "redis.readonly",
             SettingType.FRESHNESS,

@@ -2,6 +2,8 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.app.cluster.DevClusterDirectory;
+import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.node.config.SettingKey;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -107,6 +110,17 @@ class MainTest {
     void missingCommandIsAUsageError() {
         assertThat(run()).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString()).contains("Missing command");
+    }
+
+    @Test
+    void settingsForAnExistingClusterAreNotIgnoredSilently() throws IOException {
+        DevOptions created = new DevOptions(directory, 1, 1, 0, 0, null, Map.of());
+        var _ = DevClusterDirectory.open(created, /* fresh= */ false);
+
+        // another number of nodes ends the command before it starts one
+        run("dev", "--nodes", "3", "--set", "memory=2GiB", "--dir", directory.toString());
+
+        assertThat(out.toString()).contains("The cluster exists and keeps its settings.");
     }
 
     @Test

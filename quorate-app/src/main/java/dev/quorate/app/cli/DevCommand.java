@@ -57,7 +57,8 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "PORT",
             description =
                     "Node i serves Redis Cluster clients at PORT + i - 1; 0: any (default: 7001)."
-                            + " Node 1 serves other Redis clients at PORT - 1.")
+                        + " It serves other Redis clients at PORT - 1 + 100 (i - 1), and reads from"
+                        + " replicas at PORT + 9 + i, or at any port if these are in use.")
     private @Nullable Integer redisPort;
 
     @Option(
@@ -80,7 +81,8 @@ public final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A setting for every node of a new cluster; repeatable.")
+            description =
+                    "A setting for every node of a new cluster, except addresses; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
@@ -108,6 +110,11 @@ public final class DevCommand implements Callable<Integer> {
         if (fresh && Files.exists(options.directory().resolve("node-1"))) {
             confirmation.require("Delete the cluster in %s?".formatted(options.directory()));
         }
+        if (!fresh && !settings.isEmpty() && DevLayout.read(options.directory()) != null) {
+            say(
+                    "The cluster exists and keeps its settings. To change them, edit quorate.toml"
+                            + " of each node, or add --fresh to delete the cluster.");
+        }
         try {
             return DevClusterDirectory.open(options, fresh);
         } catch (IllegalArgumentException e) {
@@ -128,7 +135,7 @@ public final class DevCommand implements Callable<Integer> {
             say(
                     "Starting "
                             + layout.nodes().size()
-                            + " nodes with "
+                            + (layout.nodes().size() == 1 ? " node with " : " nodes with ")
                             + layout.groups()
                             + " groups ...");
             cluster.start();
@@ -172,11 +179,11 @@ public final class DevCommand implements Callable<Integer> {
         say("  redis-benchmark --cluster -p " + port + " -t set,get -n 100000 -P 16");
         say("  " + command() + " status" + dirOption());
         say(
-                "  kill -9 "
-                        + last.pid()
-                        + "    # node "
-                        + last.id()
-                        + " stops, the cluster continues");
+                "  kill -9 %d    # node %d stops%s"
+                        .formatted(
+                                last.pid(),
+                                last.id(),
+                                ready.nodes().size() > 2 ? ", the cluster continues" : ""));
         say("  " + startCommand() + last.dir() + "    # starts it again");
         say("Ctrl-C stops all nodes; the data stays.");
     }

@@ -56,8 +56,9 @@ public record MemoryPlan(long totalBytes, long heapBytes, long storeBytes) {
         if (total.getAsLong() < TOTAL_MIN) {
             throw new CommandFailure(
                     refused
-                            + "a node needs at least 512MiB. Set a size with its unit, such as"
-                            + " 2GiB, or auto.");
+                            + ("that is %dMiB, and a node needs at least 512MiB. Set a size such"
+                                            + " as 2GiB, or auto.")
+                                    .formatted(total.getAsLong() / MIB));
         }
         if (total.getAsLong() > machine.memoryBytes()) {
             throw new CommandFailure(

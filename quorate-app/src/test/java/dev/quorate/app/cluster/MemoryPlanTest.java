@@ -117,9 +117,10 @@ class MemoryPlanTest {
     @ParameterizedTest
     @CsvSource({
         "memory = 8, at least 512MiB",
+        "memory = \"512MB\", that is 488MiB",
         "memory = \"1TiB\", has only 24102MiB",
         "memory = \"50%\", or auto",
-        "memory = 8GiB, not TOML",
+        "memory = 8GiB, need quotes",
         "raft.memory = \"8GiB\", before the first [section]"
     })
     void badValuesAreLeftToTheNodeWhichExplainsThem(String text, String message)

@@ -116,7 +116,13 @@ public final class Settings {
         } catch (JacksonException bad) {
             JsonLocation at = bad.getLocation();
             String where = at == null ? "" : " line " + at.getLineNr();
-            throw new ConfigRefused(file + where + ": not TOML: " + bad.getOriginalMessage());
+            String cause = bad.getOriginalMessage();
+            // the parser has read a number, and then its unit
+            String hint =
+                    cause.startsWith("More data after value")
+                            ? " Sizes and durations need quotes, such as \"2GiB\"."
+                            : "";
+            throw new ConfigRefused(file + where + ": not TOML: " + cause + hint);
         } catch (IllegalArgumentException notText) {
             throw new ConfigRefused(file + " " + notText.getMessage());
         } catch (IOException failure) {

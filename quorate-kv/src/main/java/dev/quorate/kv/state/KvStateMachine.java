@@ -125,6 +125,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
             }
         }
         keys = new Keyspace(engine, generations.current(), changes);
+        export.ownership().load(keys);
         queries = new KvQueries(keys);
         writes = new Writes(keys);
         durableApplied = keys.status().index();
@@ -249,6 +250,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
         Bytes name = command.rememberAs();
         if (name != null) {
             keys.remember(name, result);
+            export.ownership().kept(name);
         }
         keys.replaced(command.forget(), name);
         keys.applied(command.index(), command.stampMicros());
@@ -483,6 +485,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
         load(in, index);
         export.endRecording(keys);
         keys = new Keyspace(engine, generations.current(), changes);
+        export.ownership().load(keys);
         queries = new KvQueries(keys);
         writes = new Writes(keys);
         if (file != null) {

@@ -72,34 +72,23 @@ public final class ChangeRecording implements RowObserver {
     private long missedMicros = Long.MAX_VALUE;
 
     // For a recording that the log has begun: its first time, the time after which it lacks no
-    // change,
-    // and whether the group had received no vShard before.
+    // change, and whether the group had received no vShard before.
     private long begunMicros;
     private long completeAfterMicros = Long.MAX_VALUE;
     private boolean isFromFirstMove;
 
     /// Creates a recording that every replica keeps. When its memory is full, it drops its oldest
     /// rows.
-    static ChangeRecording ofLog(long bytesMax, AtomicLong total, Keyspace keys) {
-        List<Remembered> kept = keys.remembered();
+    ///
+    /// @param mayHaveOwned see [OwnershipHistory]
+    static ChangeRecording ofLog(
+            long bytesMax, AtomicLong total, Keyspace keys, boolean mayHaveOwned) {
         ChangeRecording recording =
-                new ChangeRecording(keys.status().index(), bytesMax, total, kept);
+                new ChangeRecording(keys.status().index(), bytesMax, total, keys.remembered());
         recording.begunMicros = keys.status().stampMicros();
-        recording.isFromFirstMove =
-                kept.stream()
-                        .map(Remembered::name)
-                        .filter(ShardRow::isOne)
-                        .map(ShardRow::of)
-                        .noneMatch(ChangeRecording::showsOwnership);
+        recording.isFromFirstMove = !mayHaveOwned;
         recording.applied(keys);
         return recording;
-    }
-
-    private static boolean showsOwnership(ShardRow row) {
-        return switch (row.state()) {
-            case OWNED, FROZEN, AWAY -> true;
-            case RECEIVING, PAUSED, UNCHANGED -> false;
-        };
     }
 
     /// Whether it is from [#ofLog].

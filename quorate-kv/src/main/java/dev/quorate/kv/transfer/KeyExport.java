@@ -32,6 +32,7 @@ public final class KeyExport implements AutoCloseable {
     private final EngineReference engineReference;
     private final Engine engine;
     private final LinkedHashMap<Long, Frozen> exports = new LinkedHashMap<>();
+    private final OwnershipHistory ownership = new OwnershipHistory();
     private @Nullable ChangeRecording recording;
     private long recordingUsedMicros;
 
@@ -151,12 +152,18 @@ public final class KeyExport implements AutoCloseable {
                     ChangeRecording.ofLog(
                             Math.min(bytesMax, RECORDED_BYTES_MAX),
                             engineReference.recordedBytes(),
-                            keys);
+                            keys,
+                            ownership.mayHaveOwned());
             recording = open;
             keys.observe(open);
             recordingUsedMicros = keys.status().stampMicros();
         }
         return open;
+    }
+
+    /// What tells a new recording whether it lacks earlier changes.
+    public OwnershipHistory ownership() {
+        return ownership;
     }
 
     /// Whether the log has begun a recording.

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.exceptions.JedisBroadcastException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// A backup under load contains one moment of all groups, and is restored into a smaller cluster;
@@ -91,7 +92,11 @@ class BackupIT {
                 } finally {
                     stopped.set(true);
                 }
-                jedis.flushAll();
+                // its outcome is unknown if a group changes its leader meanwhile
+                await("all keys are deleted")
+                        .atMost(Clusters.READY)
+                        .ignoreException(JedisBroadcastException.class)
+                        .until(() -> jedis.flushAll().equals("OK"));
                 Instant flushed = Instant.now();
                 await("the changes are archived")
                         .atMost(Clusters.READY)

@@ -73,22 +73,25 @@ class CommandDispatcherTest {
     @Test
     @Tag("full")
     void readsOfADisconnectedClientAreCancelledButNotItsWrites() throws IOException {
-        // given
+        // given requests that do not time out while the server drains the connection
+        KvServerOptions options = KvServerOptions.at("127.0.0.1", 0);
+        Client leaving =
+                running.connect(
+                        running.start(options.withTimes(options.idle(), Duration.ofHours(1))));
         cluster.hold();
-        client.send("GET a");
-        client.send("SET b 1");
-        client.send("GET c");
+        leaving.send("GET a");
+        leaving.send("SET b 1");
+        leaving.send("GET c");
         await().until(() -> cluster.submitted() == 3);
 
         // when
-        client.close();
+        leaving.close();
 
         // then
         await().atMost(Duration.ofMinutes(1)).until(() -> cluster.cancelled() == 2);
         cluster.releaseReversed();
-        try (Client next = new Client(server.address())) {
-            assertThat(next.call("GET b")).isEqualTo("1");
-        }
+        assertThat(client.call("GET b")).isEqualTo("1");
+        assertThat(cluster.cancelled()).isEqualTo(2);
     }
 
     @Test

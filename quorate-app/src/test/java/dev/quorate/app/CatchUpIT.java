@@ -241,7 +241,7 @@ class CatchUpIT {
     private static long receivedBytes(Fleet fleet) throws IOException {
         long bytes = 0;
         for (Path file : receivedFiles(fleet)) {
-            bytes += Files.exists(file) ? Files.size(file) : 0;
+            bytes += file.toFile().length(); // 0 if it was installed meanwhile
         }
         return bytes;
     }

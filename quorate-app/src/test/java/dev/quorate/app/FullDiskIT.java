@@ -145,7 +145,7 @@ class FullDiskIT {
         long used = 0;
         try (Stream<Path> files = Files.list(file.getParent())) {
             for (Path other : files.toList()) {
-                used += Files.size(other);
+                used += other.toFile().length(); // 0 if the node has deleted it meanwhile
             }
         }
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {

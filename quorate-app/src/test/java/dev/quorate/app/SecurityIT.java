@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminToken;
@@ -22,6 +23,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -203,7 +204,7 @@ class SecurityIT {
         List<Path> logs = new ArrayList<>();
         int keys = 0;
         for (Path root : List.of(home, directory.resolve("joiner"))) {
-            for (Path file : files(root)) {
+            for (Path file : FileTree.files(root).keySet()) {
                 String name = file.getFileName().toString();
                 if (name.contains(".log") || name.endsWith(".out") || name.endsWith(".err")) {
                     logs.add(file);
@@ -216,10 +217,8 @@ class SecurityIT {
                             .lines()
                             .filter(line -> !line.startsWith("-----") && line.length() >= 16)
                             .forEach(secrets::add);
-                } else if (Files.size(file) < 1 << 20) {
-                    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .as(file.toString())
-                            .doesNotContain("PRIVATE KEY");
+                } else {
+                    assertThat(smallText(file)).as(file.toString()).doesNotContain("PRIVATE KEY");
                 }
             }
         }
@@ -234,9 +233,14 @@ class SecurityIT {
         }
     }
 
-    private static List<Path> files(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            return all.filter(Files::isRegularFile).toList();
+    /// The text of a small file; empty if the node has deleted it meanwhile.
+    private static String smallText(Path file) throws IOException {
+        try {
+            return Files.size(file) < 1 << 20
+                    ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                    : "";
+        } catch (NoSuchFileException _) {
+            return "";
         }
     }
 

@@ -117,8 +117,13 @@ class SecretsInLogsTest {
                 Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
     }
 
-    /// Every line of every key file that there is just now.
-    private List<String> keys() throws IOException {
+    /// Every line of every key file that there is just now. Starts over if a node removes a file
+    /// meanwhile.
+    private List<String> keys() {
+        return Trio.patiently().ignoreExceptions().until(this::readKeys, keys -> !keys.isEmpty());
+    }
+
+    private List<String> readKeys() throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(path -> path.toString().endsWith(".key")).toList()) {

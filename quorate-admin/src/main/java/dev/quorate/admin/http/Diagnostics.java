@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.DiagnosticsDocument.RunningProcess;
 import dev.quorate.admin.http.DiagnosticsDocument.Setting;
 import dev.quorate.admin.http.DiagnosticsDocument.StoredFile;
@@ -7,7 +8,6 @@ import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -15,12 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects a [DiagnosticsDocument]: of this process's node, or of a stopped one from its files.
@@ -98,22 +96,15 @@ public final class Diagnostics {
     }
 
     private static List<StoredFile> files(Path directory) {
-        List<StoredFile> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).limit(FILES_MAX).toList()) {
-                if (Files.exists(file)) { // a running node deletes files
-                    found.add(
-                            new StoredFile(
-                                    directory.relativize(file).toString(),
-                                    file.toFile().length(),
-                                    Instant.ofEpochMilli(file.toFile().lastModified()).toString()));
-                }
-            }
-        } catch (IOException | UncheckedIOException changed) {
-            // a directory was deleted meanwhile; the list has the files that were found
-        }
-        found.sort(Comparator.comparing(StoredFile::path));
-        return found;
+        return FileTree.files(directory).entrySet().stream()
+                .limit(FILES_MAX)
+                .map(file ->
+                        new StoredFile(
+                                directory.relativize(file.getKey()).toString(),
+                                file.getValue().size(),
+                                Instant.ofEpochMilli(file.getValue().lastModifiedTime().toMillis())
+                                        .toString()))
+                .toList();
     }
 
     /// The end of a log, from the beginning of a line.

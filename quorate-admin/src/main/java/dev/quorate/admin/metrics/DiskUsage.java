@@ -1,14 +1,12 @@
 package dev.quorate.admin.metrics;
 
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Size of a node's files, and the free space beside them. In bytes.
 ///
@@ -52,26 +50,8 @@ public record DiskUsage(List<Part> parts, long freeBytes) {
     }
 
     private static long bytes(Path directory) {
-        AtomicLong sum = new AtomicLong();
-        try {
-            Files.walkFileTree(
-                    directory,
-                    new SimpleFileVisitor<>() {
-                        @Override
-                        public FileVisitResult visitFile(
-                                Path file, BasicFileAttributes attributes) {
-                            sum.addAndGet(attributes.size());
-                            return FileVisitResult.CONTINUE;
-                        }
-
-                        @Override
-                        public FileVisitResult visitFileFailed(Path file, IOException deleted) {
-                            return FileVisitResult.CONTINUE;
-                        }
-                    });
-        } catch (IOException unreadable) {
-            // a directory was deleted meanwhile; the sum has the files that were found
-        }
-        return sum.get();
+        return FileTree.files(directory).values().stream()
+                .mapToLong(BasicFileAttributes::size)
+                .sum();
     }
 }

@@ -130,9 +130,10 @@ public sealed interface NodeEffect {
                     asOfMicros);
         }
 
-        /// Whether the cluster has ever moved a vShard.
-        public boolean hasMoves() {
-            return routing.hasMoves();
+        /// Whether a vShard may have moved without this replica having applied that. The caller of
+        /// a read of earlier data may even know of a first move before this node does.
+        public boolean mayMissMoves() {
+            return routing.hasMoves() || closedMicros != Long.MAX_VALUE;
         }
 
         /// Whether the group has owned a vShard since the cluster was founded.

@@ -250,7 +250,7 @@ final class OpenMachine {
     /// although this replica has not applied that yet.
     boolean hasMoved(Query query) {
         ShardTable shards = sessions.shards();
-        if ((shards.isEmpty() && !query.hasMoves())
+        if ((shards.isEmpty() && !query.mayMissMoves())
                 || !(machine instanceof ShardedStateMachine sharded)) {
             return false;
         }

@@ -45,8 +45,7 @@ public record MoveProgress(
                             current.outgoing(),
                             current.learners()));
         }
-        if (view.version() >= MigrationStateTable.VERSION
-                && current.index() >= group.configIndex()) {
+        if (view.version() >= MigrationStateTable.VERSION && !isOutdated()) {
             addRemovals(entries);
             addCheckpoints(entries);
         }
@@ -55,6 +54,16 @@ public record MoveProgress(
             case 1 -> entries.getFirst();
             default -> new MetadataEntry.Batch(entries);
         };
+    }
+
+    /// Whether group 0 knows a later configuration. A higher index alone does not show that: a
+    /// leader that no longer has the configuration's entry reports where its log begins.
+    private boolean isOutdated() {
+        GroupInfo.Configuration recorded = group.configuration();
+        return current.index() < recorded.index()
+                && !(current.voters().equals(recorded.voters())
+                        && current.outgoing().equals(recorded.outgoing())
+                        && current.learners().equals(recorded.learners()));
     }
 
     /// The learners that may become voters. The target of a move needs a checkpoint that says so:

@@ -126,7 +126,8 @@ public final class Raft {
         return configuration().member(id);
     }
 
-    /// Index of the entry that contains the configuration in force.
+    /// Index of the entry that contains the configuration in force. If the log no longer has that
+    /// entry, it may be higher, up to where the log begins; so replicas may differ in it.
     public long configurationIndex() {
         return replica.configurations().latestIndex();
     }

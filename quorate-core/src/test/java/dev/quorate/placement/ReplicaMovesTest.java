@@ -99,6 +99,31 @@ class ReplicaMovesTest {
     }
 
     @Test
+    void aMoveGoesOnAfterItsConfigurationWasReportedWithTheIndexOfASnapshot() {
+        // given a report of a leader whose log begins after the configuration's entry
+        begin(3, ClusterVersion.V4);
+        world.apply(
+                new RoutingChange.ReportConfiguration(G1, 55, prior, List.of(), List.of(target)));
+
+        // when a leader that has the entry reports its progress
+        Member leader = prior.getLast();
+        world.apply(withLearner(leader, 2, target).report());
+
+        // then
+        assertThat(withLearner(leader, 2, target).promotable()).containsExactly(target);
+    }
+
+    @Test
+    void aLeaderWithAnEarlierConfigurationReportsNothing() {
+        begin(3, ClusterVersion.V4);
+        world.apply(
+                new RoutingChange.ReportConfiguration(
+                        G1, 55, group().members(), List.of(), List.of()));
+
+        assertThat(withLearner(prior.getLast(), 2, target).report()).isNull();
+    }
+
+    @Test
     void eachLeaderResumesFromTheLastCheckpoint() {
         begin(3, ClusterVersion.V4);
         assertThat(row().phase()).isEqualTo(MigrationPhase.ADD_LEARNER);

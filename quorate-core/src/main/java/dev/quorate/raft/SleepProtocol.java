@@ -191,8 +191,12 @@ final class SleepProtocol {
         if (isRequest) {
             usedNanos = now.nanos();
         }
-        if (asleep && (isRequest || disturbs(input))) {
-            wake(now);
+        if ((asleep || asking) && (isRequest || disturbs(input))) {
+            // otherwise the last agreement would undo the wake-up
+            asking = false;
+            if (asleep) {
+                wake(now);
+            }
         }
         return false;
     }

@@ -30,6 +30,9 @@ final class MessageClients {
     private long lastSent;
     private long lastReceived;
 
+    /// The last number that was sent before the present subscription was confirmed.
+    private long lastUnsubscribed;
+
     private record Peer(StoreProcess process, RespChannel channel) {
         boolean isUp() {
             return process.isUp() && channel.isOpen();
@@ -101,6 +104,7 @@ final class MessageClients {
     private void received(String message) {
         if (message.startsWith("[psubscribe")) {
             isSubscribed = true;
+            lastUnsubscribed = lastSent;
             return;
         }
         long number =
@@ -115,10 +119,11 @@ final class MessageClients {
 
     private void replied(String reply) {
         long number = unanswered.remove();
-        if (isCalm && isSubscribed && reply.equals(":0")) {
+        boolean isDue = isCalm && isSubscribed && number > lastUnsubscribed;
+        if (isDue && reply.equals(":0")) {
             throw program.cluster.unsafe("message " + number + " has no receiver");
         }
-        if (isCalm && isSubscribed && !reply.startsWith("-") && !received.contains(number)) {
+        if (isDue && !reply.startsWith("-") && !received.contains(number)) {
             throw program.cluster.unsafe(
                     "message " + number + " is acknowledged before its delivery");
         }

@@ -52,7 +52,9 @@ final class RepairOperator {
         }
         repeat(simulation, faults, stormSteps, "the repair", this::repairUntilEqual);
         simulation.settle();
-        if (differ(table())) {
+        // a late request may just have assigned a member that has no state yet
+        GroupInfo group = Objects.requireNonNull(table().view().routing().group(GROUP));
+        if (differ(group.members().stream().filter(group.voters()::contains).toList())) {
             throw world.unsafe(
                     "the replicas of " + GROUP + " differ after a repair and a clean check");
         }
@@ -122,11 +124,11 @@ final class RepairOperator {
 
     private boolean differ(CheckTable table) {
         // the reported voters may lag behind the placement
-        GroupInfo group = Objects.requireNonNull(table.view().routing().group(GROUP));
-        return group.members().stream()
-                        .map(one -> divergence.valueOn(one.node(), GROUP))
-                        .distinct()
-                        .count()
+        return differ(Objects.requireNonNull(table.view().routing().group(GROUP)).members());
+    }
+
+    private boolean differ(List<Member> members) {
+        return members.stream().map(one -> divergence.valueOn(one.node(), GROUP)).distinct().count()
                 > 1;
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.sim.cluster;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
@@ -10,6 +11,7 @@ import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.AnswerParts;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
 import java.nio.ByteBuffer;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +140,21 @@ public final class SimNetwork {
         }
     }
 
+    /// Encodes and decodes a message. As on a link, a result that exceeds a frame travels in parts.
     private PeerMessage asBytes(PeerMessage message) {
+        if (!PeerCodec.fits(message)
+                && message instanceof PeerMessage.Answer(long id, Outcome.Applied result)) {
+            AnswerParts receiver = new AnswerParts();
+            PeerMessage whole = null;
+            for (var parts = AnswerParts.split(id, result); parts.hasNext(); ) {
+                whole = receiver.add((PeerMessage.AnswerPart) asFrame(parts.next()));
+            }
+            return Objects.requireNonNull(whole);
+        }
+        return asFrame(message);
+    }
+
+    private PeerMessage asFrame(PeerMessage message) {
         ByteBuffer frame = ByteBuffer.allocate(PeerCodec.encodedBytes(message));
         PeerCodec.encode(message, frame);
         world.trace.bytes(frame.array(), frame.position());

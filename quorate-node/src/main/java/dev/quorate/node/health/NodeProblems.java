@@ -4,6 +4,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,10 +24,17 @@ final class NodeProblems {
     /// A burst of writes may stall the store for a shorter time.
     private static final long STALLED_MILLIS = 10_000;
 
+    /// Longer than a node needs to hear from the leader of group 0 after its start.
+    private static final long METADATA_SECONDS = 3;
+
     private NodeProblems() {}
 
     static List<Problem> of(Evidence evidence) {
         List<Problem> all = new ArrayList<>();
+        if (evidence.metadata().topology().nodes().isEmpty()
+                && evidence.own().uptimeSeconds() >= METADATA_SECONDS) {
+            all.add(withoutMetadata(evidence));
+        }
         for (NodeInfo node : evidence.metadata().topology().nodes()) {
             NodeId id = node.id();
             if (evidence.isDown(id)) {
@@ -63,6 +71,19 @@ final class NodeProblems {
         }
         addDifferences(evidence, all);
         return all;
+    }
+
+    /// Such a node knows no other nodes and no groups, so no other rule finds anything.
+    private static Problem withoutMetadata(Evidence evidence) {
+        HealthReport own = evidence.own();
+        return Kind.VSHARDS_UNSERVED
+                .critical(
+                        own.id(),
+                        "Node %d serves nothing: it has had no metadata from group 0 since its start."
+                                .formatted(own.node()),
+                        "Start a majority of the nodes, and check this node's links to them.")
+                .begunAt(evidence.ago(own.uptimeSeconds() * 1_000))
+                .closing(VShardSet.ALL);
     }
 
     private static void addOwn(Evidence evidence, HealthReport report, List<Problem> all) {

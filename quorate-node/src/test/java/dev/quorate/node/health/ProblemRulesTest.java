@@ -42,6 +42,7 @@ class ProblemRulesTest {
         List<HostFacts.Guard> security = List.of();
         HostFacts.Jobs jobs = HostFacts.Jobs.NONE;
         long stalledMillis;
+        long uptimeSeconds = 1;
 
         Reporter(long id) {
             this.id = id;
@@ -56,7 +57,7 @@ class ProblemRulesTest {
             return new HealthReport(
                     id,
                     "ready",
-                    1,
+                    uptimeSeconds,
                     List.of(),
                     replicas,
                     symptoms,
@@ -102,6 +103,16 @@ class ProblemRulesTest {
     private Problem only(Kind kind) {
         assertThat(problems()).extracting(Problem::kind).containsExactly(kind);
         return problems().getFirst();
+    }
+
+    @Test
+    void aNodeThatLearnsNothingFromGroupZeroServesNoVShard() {
+        view = MetadataView.EMPTY;
+        assertThat(problems()).isEmpty();
+
+        first.uptimeSeconds = 3;
+
+        assertThat(only(Kind.VSHARDS_UNSERVED).vshards().size()).isEqualTo(1_024);
     }
 
     @Test

@@ -18,8 +18,11 @@ public final class ClusterVersion {
     /// Versioned commands, replica checks, and moves and restores that exclude each other.
     public static final int V4 = 4;
 
+    /// Stored declarations of tables, and corrected results of commands.
+    public static final int V5 = 5;
+
     /// The newest version that this build supports.
-    public static final int LATEST = V4;
+    public static final int LATEST = V5;
 
     private ClusterVersion() {}
 }

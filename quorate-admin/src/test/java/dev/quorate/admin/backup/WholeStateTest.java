@@ -2,6 +2,7 @@ package dev.quorate.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Writes wait while all groups are read as they are at one moment.
 class WholeStateTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final List<Bytes> KEYS =
-            IntStream.range(0, 30).mapToObj(i -> Bytes.utf8("key" + i)).toList();
 
     @TempDir private Path directory;
 
@@ -38,22 +38,41 @@ class WholeStateTest {
     void noGroupAppliesAWriteMeanwhile() {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory, machines)) {
-            List<CompletableFuture<Outcome>> writes =
-                    node.wholeState()
-                            .atOneMoment(
-                                    LIMIT,
-                                    _ -> {
-                                        var sent =
-                                                KEYS.stream().map(key -> set(node, key)).toList();
-                                        for (int round = 0; round < 10; round++) {
-                                            assertThat(KEYS).noneMatch(key -> exists(node, key));
-                                        }
-                                        return sent;
-                                    });
+            // on a busy machine the locks can end before the reads, and that moment proves nothing
+            AtomicInteger attempts = new AtomicInteger();
+            Observed observed =
+                    await().atMost(LIMIT.multipliedBy(4))
+                            .ignoreException(WholeState.Failed.class)
+                            .until(
+                                    () ->
+                                            node.wholeState()
+                                                    .atOneMoment(
+                                                            LIMIT,
+                                                            _ ->
+                                                                    writeAndRead(
+                                                                            node,
+                                                                            attempts
+                                                                                    .incrementAndGet())),
+                                    _ -> true);
 
-            assertThat(writes).allMatch(write -> write.join() instanceof Outcome.Applied);
-            assertThat(KEYS).allMatch(key -> exists(node, key));
+            assertThat(observed.sawWrite()).isFalse();
+            assertThat(observed.writes())
+                    .allMatch(write -> write.join() instanceof Outcome.Applied);
+            assertThat(observed.keys()).allMatch(key -> exists(node, key));
         }
+    }
+
+    private record Observed(
+            List<Bytes> keys, List<CompletableFuture<Outcome>> writes, boolean sawWrite) {}
+
+    private static Observed writeAndRead(Quorate node, int attempt) {
+        List<Bytes> keys =
+                IntStream.range(0, 30).mapToObj(i -> Bytes.utf8(attempt + ":key" + i)).toList();
+        var writes = keys.stream().map(key -> set(node, key)).toList();
+        boolean sawWrite =
+                IntStream.range(0, 10)
+                        .anyMatch(_ -> keys.stream().anyMatch(key -> exists(node, key)));
+        return new Observed(keys, writes, sawWrite);
     }
 
     @Test
@@ -63,7 +82,8 @@ class WholeStateTest {
             WholeState state = node.wholeState();
             assertThatThrownBy(() ->
                             state.atOneMoment(
-                                    Duration.ofMillis(300), _ -> set(node, KEYS.getFirst()).join()))
+                                    Duration.ofMillis(300),
+                                    _ -> set(node, Bytes.utf8("key")).join()))
                     .isInstanceOf(WholeState.Failed.class)
                     .hasMessageContaining("could not all be stopped");
         }

@@ -9,7 +9,7 @@
   <artifactId>quorate-app</artifactId>
 
   <properties>
-    <crash.rounds>3</crash.rounds>
+    <crash.rounds>5</crash.rounds>
     <tests.parallel>true</tests.parallel>
   </properties>
 

@@ -95,7 +95,7 @@ class BackupIT {
                 // its outcome is unknown if a group changes its leader meanwhile
                 await("all keys are deleted")
                         .atMost(Clusters.READY)
-                        .ignoreException(JedisBroadcastException.class)
+                        .ignoreExceptionsMatching(BackupIT::hasOnlyUnknownOutcomes)
                         .until(() -> jedis.flushAll().equals("OK"));
                 Instant flushed = Instant.now();
                 await("the changes are archived")
@@ -301,5 +301,14 @@ class BackupIT {
         line.setErr(new PrintWriter(out));
         assertThat(line.execute(arguments)).as(out::toString).isEqualTo(exitCode);
         return out.toString();
+    }
+
+    private static boolean hasOnlyUnknownOutcomes(Throwable failure) {
+        return failure instanceof JedisBroadcastException broadcast
+                && broadcast.getReplies().values().stream()
+                        .allMatch(reply ->
+                                !(reply instanceof Exception error)
+                                        || String.valueOf(error.getMessage())
+                                                .startsWith("UNKNOWN"));
     }
 }

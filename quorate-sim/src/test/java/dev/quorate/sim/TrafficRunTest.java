@@ -14,14 +14,15 @@ import org.junit.jupiter.api.Test;
 /// Which traffic of a node stays the same when the cluster doubles.
 class TrafficRunTest {
     private static final int WRITES = 20;
-    private static final int SECONDS = 2;
+    private static final int SECONDS = 3;
 
-    private static final Counts SMALL = play(6);
-    private static final Counts LARGE = play(12);
+    // from ten nodes on, each asks the maximum number of peers for their clocks
+    private static final Counts SMALL = play(10);
+    private static final Counts LARGE = play(20);
 
     @Test
     void replicationPerWriteDoesNotGrowWithTheNodes() {
-        assertThat(LARGE.loaded().writes()).isCloseTo(12L * WRITES * SECONDS, withinPercentage(2));
+        assertThat(LARGE.loaded().writes()).isCloseTo(20L * WRITES * SECONDS, withinPercentage(2));
         assertThat(perWrite(LARGE.loaded()))
                 .as("at least an append and its acknowledgement for each follower")
                 .isGreaterThanOrEqualTo(4)
@@ -29,12 +30,13 @@ class TrafficRunTest {
     }
 
     @Test
-    void supportAndGossipOfAnIdleNodeDoNotGrowWithTheNodes() {
-        for (FrameType type : List.of(FrameType.SUPPORT, FrameType.GOSSIP)) {
+    void anIdleNodeWatchesABoundedNumberOfPeers() {
+        for (FrameType type :
+                List.of(FrameType.CLOCK_REQUEST, FrameType.SUPPORT, FrameType.GOSSIP)) {
             assertThat(perNode(LARGE.idle(), type))
                     .as("%s", type)
                     .isPositive()
-                    .isLessThan(1.5 * perNode(SMALL.idle(), type));
+                    .isLessThan(1.25 * perNode(SMALL.idle(), type));
         }
     }
 

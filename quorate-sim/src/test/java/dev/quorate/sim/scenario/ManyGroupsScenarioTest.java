@@ -80,14 +80,27 @@ class ManyGroupsScenarioTest {
     }
 
     @Test
-    void trafficDoesNotDependOnTheNumberOfIdleGroups() {
-        assertThat(idleMessages(100)).isPositive().isCloseTo(idleMessages(10), withinPercentage(5));
+    void trafficAndTimersDoNotDependOnTheNumberOfIdleGroups() {
+        IdleWork few = idleWork(10);
+        IdleWork many = idleWork(100);
+        assertThat(many.messages()).isPositive().isCloseTo(few.messages(), withinPercentage(5));
+        assertThat(many.events()).isPositive().isCloseTo(few.events(), withinPercentage(5));
     }
 
-    private static long idleMessages(int groups) {
-        Simulation sim = ScenarioSetup.founded(1, SimConfig.ordinary(3, groups)).run(IDLE);
-        long start = sim.messagesSent();
-        return sim.run(SECOND.multipliedBy(5)).messagesSent() - start;
+    private record IdleWork(long messages, long events) {}
+
+    private static IdleWork idleWork(int groups) {
+        SimConfig config = SimConfig.ordinary(3, groups);
+        Simulation sim = ScenarioSetup.founded(1, config).run(IDLE);
+        long messages = sim.messagesSent();
+        long events = sim.report().events();
+        Duration time = SECOND.multipliedBy(5);
+        sim.run(time);
+        // a real node has a few apply lanes, but a simulated one has a lane and a flush timer per
+        // group
+        long flushTimers = time.dividedBy(config.shell().flushEvery()) * config.nodes() * groups;
+        return new IdleWork(
+                sim.messagesSent() - messages, sim.report().events() - events - flushTimers);
     }
 
     private static void expectLeadersAfter(boolean mayLead, BiConsumer<Simulation, NodeId> fault) {

@@ -48,9 +48,11 @@ pack() { # NAME MODULE...: compiles those of the modules that the release has in
         -cp "$classpath" -d "$classes" "@$work/sources" >&2
     "$jdk/bin/jar" --create --no-compress --file "$partial/$name.jar" -C "$classes" .
 }
-pack program quorate-{core,storage,transport,node,kv,admin,sim,app}
+pack program quorate-{core,storage,transport,node,lua,kv,admin,sim,app}
+# the program has no tables
+rm -rf "$work"/examples/src/main/java/dev/quorate/examples/{demo,manual/QueryExamples.java}
 pack examples examples
-git archive --format=zip --output "$partial/examples.zip" "$hash:examples/src/main/java"
+"$jdk/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C "$work/examples/src/main/java" .
 # a rename, so that an interrupted build is never reused
 [ -d "$release" ] || mv "$partial" "$release"
 echo "$release"

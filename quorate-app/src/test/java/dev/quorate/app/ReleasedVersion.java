@@ -6,7 +6,8 @@ import java.io.IOException;
 /// The releases with which the current build must be compatible.
 enum ReleasedVersion {
     FIRST("2184bf9", ClusterVersion.V1),
-    SECOND("24ff7e1", ClusterVersion.V3);
+    SECOND("24ff7e1", ClusterVersion.V3),
+    THIRD("acc500d9", ClusterVersion.V4);
 
     private final String commit;
     private final int clusterVersion;

@@ -36,7 +36,7 @@ class RollingUpgradeIT {
                 new Fleet(directory, release.program(), "--groups", Integer.toString(GROUPS))) {
             List<String> plain = new ArrayList<>();
             for (int i = 1; i <= Fleet.NODES; i++) {
-                if (release == ReleasedVersion.SECOND) {
+                if (release != ReleasedVersion.FIRST) {
                     plain.add(fleet.addPlainPort(i));
                 }
                 fleet.launch(i, release.program());
@@ -48,13 +48,15 @@ class RollingUpgradeIT {
             try (JedisCluster jedis = Clusters.jedis(fleet.ready());
                     Load load = new Load(jedis, "upgrade:", 4);
                     RedisBank bank = new RedisBank()) {
-                // transfers between slots are refused until the upgrade is finalized
+                // transfers between slots are refused below cluster version 4
                 plain.forEach(port -> bank.start(RedisBank.Role.MULTI, port));
                 bank.awaitMore(3);
                 load.awaitMore(100);
                 upgradeEachNode(fleet, load, release);
                 returnAndUpgradeAgain(fleet, load, release);
-                assertThat(fleet.run(1, "check").errors()).contains("finalize the upgrade");
+                if (release.clusterVersion() < ClusterVersion.V4) {
+                    assertThat(fleet.run(1, "check").errors()).contains("finalize the upgrade");
+                }
                 assertThat(upgrade(fleet, "finalize")).contains("older builds are refused");
                 load.awaitMore(100);
                 verifyEachNode(fleet, load);
@@ -90,6 +92,9 @@ class RollingUpgradeIT {
         fleet.awaitReady(3);
         awaitStatus(fleet, "Some nodes support more");
         load.awaitMore(100);
+        if (release.clusterVersion() >= ClusterVersion.V4) {
+            fleet.run(1, "check").expect(0);
+        }
         print("node 3 has returned to the released build; " + load.describe());
         assertThat(upgrade(fleet, "finalize")).contains("nothing to finalize");
         restart(fleet, load, 3);
@@ -132,7 +137,7 @@ class RollingUpgradeIT {
                             "catalog has format "
                                     + ClusterVersion.LATEST
                                     + "; this build reads format 1";
-                    case SECOND -> "the cluster was upgraded to " + ClusterVersion.LATEST;
+                    case SECOND, THIRD -> "the cluster was upgraded to " + ClusterVersion.LATEST;
                 };
         assertThat(fleet.lastOutput(3)).contains(refusal);
     }

@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// What a [Keyspace] at the coordinator of a transaction needs besides rows. Its keys are in any
 /// groups, and their slots are locked on first use.
 public interface HeldKeys {
-    /// Whether a key had expired when its slot was locked (rule R26), and was not set since.
-    boolean hasExpired(Bytes key);
+    /// Whether a key with an expiry exists at the time of the present request.
+    ///
+    /// @param isUnsaved whether the present job has changed it
+    boolean isLive(Bytes key, Cell cell, boolean isUnsaved);
 
     /// The data row of a key, perhaps without the value of a string; null if there is none.
     @Nullable Bytes header(Bytes key);

@@ -188,7 +188,7 @@ public final class Keyspace {
         }
         return held == null
                 ? cell.liveAt(timeOf(key, micros))
-                : changed.containsKey(key) || !held.hasExpired(key);
+                : held.isLive(key, cell, changed.containsKey(key));
     }
 
     /// The time by which a key expires: it stands still while its slot is locked (rule R26).

@@ -15,6 +15,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
+import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -68,6 +69,11 @@ final class FetchedRows implements RowSource {
 
     boolean has(Bytes key) {
         return headers.containsKey(key);
+    }
+
+    /// The slots of all keys that were fetched.
+    SlotSet slots() {
+        return StepKeys.slotsOf(List.copyOf(headers.keySet()));
     }
 
     /// Fetches keys together, unless they are known.

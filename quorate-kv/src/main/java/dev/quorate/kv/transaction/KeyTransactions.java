@@ -1,5 +1,6 @@
 package dev.quorate.kv.transaction;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.QueryCodec;
@@ -158,7 +159,68 @@ public final class KeyTransactions {
 
     private CompletableFuture<List<StoreWorkspace.Result>> start(
             List<SlotRequest> requests, Mode mode, boolean isLarge) {
-        SlotSet slots = SlotSet.NONE;
+        Duration time = mode == Mode.ALONE || isLarge ? STAGED : deadline;
+        Retries retries = new Retries(requests, isLarge, scheduler.nanos() + time.toNanos());
+        retries.run(mode, SlotSet.NONE, time);
+        return retries.results;
+    }
+
+    /// Repeats a job after [ExpiredMeanwhile], until its deadline.
+    private final class Retries {
+        private final CompletableFuture<List<StoreWorkspace.Result>> results =
+                new CompletableFuture<>();
+        private final List<SlotRequest> requests;
+        private final boolean isLarge;
+        private final long endNanos;
+
+        Retries(List<SlotRequest> requests, boolean isLarge, long endNanos) {
+            this.requests = requests;
+            this.isLarge = isLarge;
+            this.endNanos = endNanos;
+        }
+
+        void run(Mode mode, SlotSet undeclared, Duration time) {
+            var job = submit(requests, mode, isLarge, undeclared, time);
+            var _ = GivingUp.on(job, results);
+            var _ =
+                    job.whenComplete((all, failure) -> {
+                        if (failure == null) {
+                            results.complete(all);
+                        } else if (causeOf(failure) instanceof ExpiredMeanwhile expired) {
+                            retry(
+                                    mode == Mode.ALONE || isLarge ? Mode.ALONE : Mode.SHARED,
+                                    expired.slots);
+                        } else {
+                            results.completeExceptionally(failure);
+                        }
+                    });
+        }
+
+        private void retry(Mode mode, SlotSet used) {
+            Duration left = Duration.ofNanos(endNanos - scheduler.nanos());
+            if (left.isPositive()) {
+                run(mode, used, left);
+            } else {
+                results.completeExceptionally(
+                        new RejectedException(
+                                new Outcome.Rejected(
+                                        Code.TIMEOUT,
+                                        Outcome.Retry.LATER,
+                                        null,
+                                        "keys expired while further ones were locked, and nothing"
+                                                + " was changed; declare all keys of a script")));
+            }
+        }
+    }
+
+    /// @param undeclared slots to lock from the start, besides those that the requests name
+    private CompletableFuture<List<StoreWorkspace.Result>> submit(
+            List<SlotRequest> requests,
+            Mode mode,
+            boolean isLarge,
+            SlotSet undeclared,
+            Duration time) {
+        SlotSet slots = undeclared;
         List<KeyRead> reads = new ArrayList<>();
         for (SlotRequest request : requests) {
             slots = slots.union(request.slots());
@@ -194,7 +256,7 @@ public final class KeyTransactions {
                         firstReads,
                         WORKSPACE,
                         body,
-                        mode == Mode.ALONE || isLarge ? STAGED : deadline,
+                        time,
                         results ->
                                 requests.stream()
                                         .limit(results.size())
@@ -225,9 +287,10 @@ public final class KeyTransactions {
             // the log time of an idle group is old; a read uses the clock only for TTL and the like
             long micros =
                     mode == Mode.READ
-                            ? Math.max(access.stampOf(home), scheduler.wallMicros())
+                            ? Math.max(access.nextMicros(), scheduler.wallMicros())
                             : access.nextMicros();
-            StoreWorkspace.Result result = workspace.execute(request, home, micros, isLarge);
+            StoreWorkspace.Result result =
+                    workspace.execute(request, home, micros, isLarge, mode != Mode.READ);
             if (result == null) {
                 break;
             }

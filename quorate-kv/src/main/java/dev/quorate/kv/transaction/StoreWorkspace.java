@@ -4,6 +4,7 @@ import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -65,6 +66,12 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     private boolean usedOtherSlots;
     private boolean needsStaging;
 
+    /// Keys expire up to this time, even if their groups have not reached it.
+    private long expiresUntilMicros;
+
+    /// The first expiry of a key that the present request has found.
+    private long firstExpiryMicros;
+
     StoreWorkspace(SlotAccess access) {
         this.access = access;
         stored = new FetchedRows(access);
@@ -105,13 +112,23 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Executes a request.
     ///
     /// @param home the slot whose group publishes its messages
+    /// @param hasWriteLocks whether a commit follows, which advances the log time of all its groups
+    ///   to `micros` (rule R33). Otherwise a key that expired only here could return in the next
+    ///   read
     /// @return null if it has changed nothing, and needs [#allowStaging]
-    @Nullable Result execute(SlotRequest request, int home, long micros, boolean isLarge) {
+    /// @throws ExpiredMeanwhile if the request has not seen all keys at one time
+    @Nullable Result execute(
+            SlotRequest request, int home, long micros, boolean isLarge, boolean hasWriteLocks) {
+        expiresUntilMicros = hasWriteLocks ? micros : 0;
+        firstExpiryMicros = Cell.NEVER;
         named = request.slots();
         stored.allowLarge(isLarge);
         usedOtherSlots = false;
         needsStaging = false;
         Reply reply = StepExecutor.execute(keys, request.step(), micros, isLarge);
+        if (firstExpiryMicros != Cell.NEVER && firstExpiryMicros < access.nextMicros()) {
+            throw new ExpiredMeanwhile(stored.slots());
+        }
         boolean hasPublished = changes.hasPublished();
         if (request.step() instanceof Step.Change) {
             hasUnsaved = true;
@@ -173,8 +190,14 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     }
 
     @Override
-    public boolean hasExpired(Bytes key) {
-        return !isChanged(key) && !stored.header(key).isLive();
+    public boolean isLive(Bytes key, Cell cell, boolean isUnsaved) {
+        boolean isLive =
+                cell.liveAt(expiresUntilMicros)
+                        && (isUnsaved || isChanged(key) || stored.header(key).isLive());
+        if (isLive) {
+            firstExpiryMicros = Math.min(firstExpiryMicros, cell.expiryMicros());
+        }
+        return isLive;
     }
 
     private boolean isChanged(Bytes key) {

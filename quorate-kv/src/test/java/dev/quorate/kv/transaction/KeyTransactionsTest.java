@@ -274,7 +274,12 @@ class KeyTransactionsTest {
                         StoreWorkspace::new,
                         copy ->
                                 Objects.requireNonNull(
-                                                copy.execute(exec, 0, 1, /* isLarge= */ false))
+                                                copy.execute(
+                                                        exec,
+                                                        0,
+                                                        1,
+                                                        /* isLarge= */ false,
+                                                        /* hasWriteLocks= */ true))
                                         .reply(),
                         Duration.ZERO);
         assertThat(new FakeRun(_ -> group.machine, group::next).run(List.of(job, job), false))

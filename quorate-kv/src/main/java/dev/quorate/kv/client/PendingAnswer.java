@@ -138,6 +138,11 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         cancellable = isRead;
     }
 
+    /// Whether the request has an answer, or was sent to the cluster and waits for one.
+    public boolean isSent() {
+        return reply != null || (!underWay.isEmpty() && !underWay.getLast().isDone());
+    }
+
     /// The memory for a large request or reply; null if it needs none.
     public @Nullable LargeReservation large() {
         return large;

@@ -87,6 +87,16 @@ public final class QueuedTransaction {
         return new Plan.Answer(Reply.OK);
     }
 
+    /// A command with this name was refused. If it was a `WATCH`, the next `EXEC` replies nil,
+    /// since clients that pipeline do not look at the error.
+    public void refused(Bytes name) {
+        if (!isOpen
+                && name.length() == "watch".length()
+                && CommandSpec.lower(name).equals("watch")) {
+            watched.expect();
+        }
+    }
+
     /// A command was refused: `EXEC` will execute nothing.
     public void abort() {
         isAborted = true;
@@ -239,6 +249,7 @@ public final class QueuedTransaction {
         int target = keySlot == NO_SLOT ? channelSlot : keySlot;
         boolean crosses = watchedSlot != NO_SLOT && slot != NO_SLOT && watchedSlot != slot;
         List<Watched> seen = watched.all();
+        boolean isGuarded = watched.isComplete();
         List<Queued> queued = List.copyOf(steps);
         executed = wasAborted ? RequestSize.NONE : size;
         end(memory);
@@ -249,6 +260,11 @@ public final class QueuedTransaction {
         }
         if (crosses && !route.spansSlots()) {
             throw crossSlot();
+        }
+        if (!isGuarded) {
+            session.select(before);
+            Reply moved = target == NO_SLOT ? null : route.redirection(target);
+            return new Plan.Answer(moved == null ? new Reply.NoSequence() : moved);
         }
         session.mapReply(reply -> mapped(reply, queued));
         return planAllowed(session, users, rules, route, target, seen, queued);
@@ -355,7 +371,7 @@ public final class QueuedTransaction {
         size = RequestSize.NONE;
         steps.clear();
         replacements.clear();
-        if (watchedSlot != NO_SLOT) {
+        if (watchedSlot != NO_SLOT || !watched.isComplete()) {
             watched = new WatchedVersions();
         }
         slot = NO_SLOT;
@@ -400,6 +416,7 @@ public final class QueuedTransaction {
                         "the list of watched keys");
         watchedSlot = slotOfKeys;
         WatchedVersions versions = watched;
+        versions.expect();
         return new Plan.Exclusive(() -> versions.add(keys, route), 64, true);
     }
 

@@ -26,6 +26,19 @@ final class WatchedVersions {
     private final List<Watched> seen = new ArrayList<>();
     private final Set<Bytes> keys = new HashSet<>();
 
+    /// Number of `WATCH` commands that have failed, or have no reply yet.
+    private int incomplete;
+
+    /// Counts a `WATCH` as failed until [#add] succeeds.
+    synchronized void expect() {
+        incomplete++;
+    }
+
+    /// Whether every `WATCH` has succeeded.
+    synchronized boolean isComplete() {
+        return incomplete == 0;
+    }
+
     synchronized List<Watched> all() {
         return List.copyOf(seen);
     }
@@ -36,7 +49,14 @@ final class WatchedVersions {
 
     /// Watches further keys. After an error, a retry asks only for those that are missing.
     CompletableFuture<Reply> add(List<Bytes> wanted, ShardRoute route) {
-        return ask(missing(wanted).entrySet().iterator(), route);
+        return ask(missing(wanted).entrySet().iterator(), route).thenApply(this::ended);
+    }
+
+    private synchronized Reply ended(Reply reply) {
+        if (!(reply instanceof Reply.AnyError)) {
+            incomplete--;
+        }
+        return reply;
     }
 
     private synchronized Map<Integer, List<Bytes>> missing(List<Bytes> wanted) {

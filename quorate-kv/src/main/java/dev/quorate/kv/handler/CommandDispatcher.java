@@ -271,6 +271,7 @@ public final class CommandDispatcher {
             }
             return command.handler().plan(call);
         } catch (RefusedException e) {
+            session.transaction().refused(request.getFirst());
             return refusal(session, String.valueOf(e.getMessage()));
         }
     }

@@ -219,7 +219,9 @@ final class WaitingCommand {
             later(() -> attempt(attempted));
         } else if (hasWaited && ShardRoute.isTemporary(reply)) {
             await(); // replies that the time is over
-
+        } else if (ShardRoute.isTemporary(reply)) {
+            endAttempt(); // an interruption prevents the retry
+            answer.complete(reply);
         } else {
             answer.complete(reply);
         }

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestParser {
     private static final int LINE_BYTES_MAX = 64 * 1024;
     private static final int LENGTH_LINE_BYTES_MAX = 32;
+    private static final int NAME_BYTES_MAX = 32;
     private static final int NO_BULK = -1;
 
     /// Longer bulk strings, and more arguments, are not worth discarding: no Redis client sends
@@ -34,6 +36,9 @@ public final class RequestParser {
     private int bulkLength = NO_BULK;
     private int requestBytes;
     private boolean isSkipping;
+
+    /// The name of the last request that was skipped; null until it has arrived.
+    private @Nullable Bytes skippedName = Bytes.EMPTY;
 
     /// Creates a parser for one connection.
     ///
@@ -84,9 +89,17 @@ public final class RequestParser {
 
     private RequestTooLarge skip(int limit, String unit) {
         isSkipping = true;
+        skippedName = arguments.isEmpty() ? null : arguments.getFirst();
         arguments = new ArrayList<>();
         requestBytes = 0;
         return new RequestTooLarge(limit, unit);
+    }
+
+    /// Returns, once, the command name of a request that was skipped to its end; otherwise nothing.
+    public Bytes takeSkippedName() {
+        Bytes name = Objects.requireNonNullElse(skippedName, Bytes.EMPTY);
+        skippedName = Bytes.EMPTY;
+        return name;
     }
 
     /// Whether the rest of a request is being discarded.
@@ -137,6 +150,13 @@ public final class RequestParser {
                 throw skip(requestBytesMax, "bytes");
             }
             requestBytes += isSkipping ? 0 : bulkLength;
+        }
+        if (skippedName == null) {
+            int nameLength = Math.min(bulkLength, NAME_BYTES_MAX);
+            if (in.readableBytes() < nameLength) {
+                return false;
+            }
+            skippedName = Bytes.wrap(ByteBufUtil.getBytes(in, in.readerIndex(), nameLength, true));
         }
         if (isSkipping) {
             int skipped = Math.min(bulkLength, in.readableBytes());

@@ -22,6 +22,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +52,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Limit of the estimated size of unsent answers, in bytes.
     private static final long WINDOW_BYTES = 16L << 20;
 
-    /// How long a client that has closed its side is still served. It may be gone entirely.
-    private static final int DRAIN_SECONDS = 5;
+    /// How long a client that has closed its side waits for one reply. It may be gone entirely, so
+    /// its reads are then cancelled.
+    private static final int DRAIN_SECONDS = 30;
+
+    /// Ends the wait of a blocking command, and with it the connection. It is never sent.
+    private static final Reply INPUT_ENDED =
+            new Reply.Unserved(
+                    Reply.Unserved.Cause.UNKNOWN, "UNKNOWN the client has closed its side");
 
     private final CommandDispatcher dispatcher;
     private final Scheduler scheduler;
@@ -76,6 +83,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Whether the client has closed its side. What it sent before is still executed.
     private boolean inputEnded;
+
+    /// Whether the socket has failed. Received requests are executed, and their replies dropped.
+    private boolean isClientGone;
+
+    private @Nullable Future<?> drainChecks;
 
     private boolean ended;
     private @Nullable ChannelHandlerContext context;
@@ -127,12 +139,63 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        end();
+        closed(ctx);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        end();
+        closed(ctx);
+    }
+
+    private void closed(ChannelHandlerContext ctx) {
+        if (isClientGone) {
+            endInput(ctx);
+        } else {
+            end();
+        }
+    }
+
+    /// The connection counts towards the limit of clients until its requests have ended.
+    private void socketFailed(@Nullable Throwable cause) {
+        // a closed channel means that this server has closed it
+        if (cause instanceof IOException
+                && !(cause instanceof ClosedChannelException)
+                && !isClientGone
+                && !ended) {
+            isClientGone = true;
+            liveCounters.connections.incrementAndGet();
+        }
+    }
+
+    private void endInput(ChannelHandlerContext ctx) {
+        if (!inputEnded && !ended) {
+            inputEnded = true;
+            drainChecks =
+                    ctx.executor()
+                            .scheduleWithFixedDelay(
+                                    () -> closeIfOverdue(ctx), 1, 1, TimeUnit.SECONDS);
+        }
+        advance(ctx);
+    }
+
+    private void closeIfOverdue(ChannelHandlerContext ctx) {
+        PendingAnswer first = pending.peek();
+        if (first != null
+                && first.reply() == null
+                && first.ageNanos() > TimeUnit.SECONDS.toNanos(DRAIN_SECONDS)
+                && hasSentAll()) {
+            end();
+            ctx.close();
+        }
+    }
+
+    private boolean hasSentAll() {
+        return (intake == null || intake.isEmpty())
+                && pending.stream().allMatch(PendingAnswer::isSent);
+    }
+
+    private boolean isWritable(ChannelHandlerContext ctx) {
+        return isClientGone || ctx.channel().isWritable();
     }
 
     @Override
@@ -141,16 +204,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (event instanceof IdleStateEvent && (isIdle || !ctx.channel().isWritable())) {
             ctx.close();
         } else if (event instanceof ChannelInputShutdownEvent) {
-            inputEnded = true;
-            Future<?> limit =
-                    ctx.executor().schedule(() -> ctx.close(), DRAIN_SECONDS, TimeUnit.SECONDS);
-            ctx.channel().closeFuture().addListener(_ -> limit.cancel(false));
-            advance(ctx);
+            endInput(ctx);
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        socketFailed(cause);
         // usually a client that disconnected; in any case the state of the stream is undefined
         if (cause.getCause() instanceof SSLException refused) {
             LOG.info(
@@ -176,15 +236,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (ended) {
             return;
         }
-        if (!pending.isEmpty() && ctx.channel().isWritable()) {
+        if (!pending.isEmpty() && isWritable(ctx)) {
             pending.getFirst().isFirstNow();
         }
         if (!inputEnded) {
             ctx.channel().config().setAutoRead(mayTake());
-        } else if (exclusiveRuns || (pending.isEmpty() && mayTake())) {
-            // a command that runs alone may block, and must not pop for a client that is gone
+        } else if (pending.isEmpty() ? mayTake() : INPUT_ENDED.equals(pending.getFirst().reply())) {
             end();
             ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        } else {
+            // a blocking command has one try: it must not wait, and pop for a client that is gone
+            var _ = session.unblock(INPUT_ENDED);
         }
     }
 
@@ -201,7 +263,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         < 2L * Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
                 && pending.size() < Math.max(1, WINDOW_BYTES / guessBytes)
                 && context != null
-                && context.channel().isWritable();
+                && isWritable(context);
     }
 
     private boolean take() {
@@ -270,13 +332,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         exclusive = null;
         exclusiveRuns = true;
-        commands.runAlone(plan, slot, () -> exclusiveRuns = false);
+        // nothing runs behind a blocking command that has ended the connection
+        commands.runAlone(plan, slot, () -> exclusiveRuns = INPUT_ENDED.equals(slot.reply()));
     }
 
     /// Sends finished answers, in the order of their requests.
     private boolean answer(ChannelHandlerContext ctx) {
         boolean progress = false;
-        while (!ended && ready() && ctx.channel().isWritable()) {
+        while (!ended && ready() && isWritable(ctx)) {
             progress = true;
             ByteBuf out = ctx.alloc().buffer();
             boolean isLast = false;
@@ -311,7 +374,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             liveCounters.bytesOut.add(out.readableBytes());
             ChannelFuture written = isLast ? ctx.writeAndFlush(out) : ctx.write(out);
             long releasedBytes = heldBytes;
-            written.addListener(_ -> {
+            written.addListener(result -> {
+                socketFailed(result.cause());
                 memory.release(releasedBytes);
                 large.forEach(LargeReservation::release);
             });
@@ -328,10 +392,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private boolean ready() {
         PendingAnswer slot = pending.peek();
-        return slot != null && slot.reply() != null;
+        return slot != null && slot.reply() != null && !INPUT_ENDED.equals(slot.reply());
     }
 
     private void end() {
+        if (isClientGone && !ended) {
+            liveCounters.connections.decrementAndGet();
+        }
+        if (drainChecks != null) {
+            drainChecks.cancel(false);
+        }
         ended = true;
         pending.forEach(PendingAnswer::abandon);
         pending.clear();
@@ -378,6 +448,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 }
                 advance(context);
             } catch (RuntimeException e) {
+                end();
                 exceptionCaught(context, e);
             }
         }

@@ -18,6 +18,10 @@ final class LoginGate {
             "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does"
                     + " not reply; try another node";
 
+    /// Commands that change how later ones are executed.
+    private static final List<String> PRECONDITIONS =
+            List.of("multi", "watch", "select", "readwrite", "reset");
+
     private final Users users;
     private final ClientSession session;
     private final Executor loop;
@@ -70,15 +74,16 @@ final class LoginGate {
         return is(request, "ping") || is(request, "quit") ? Verdict.PASS : known;
     }
 
-    /// The reply to a refused request. A transaction ends with its connection: otherwise the rest
-    /// of it could run without the refused part.
+    /// The reply to a refused request. If later commands depend on it, the connection is closed:
+    /// otherwise they would run outside their transaction, or in another database.
     Plan refusal(List<Bytes> request) {
         session.begin();
-        boolean isTransaction =
-                session.transaction().isOpen() || is(request, "multi") || is(request, "watch");
+        boolean isFinal =
+                session.transaction().isOpen()
+                        || PRECONDITIONS.stream().anyMatch(command -> is(request, command));
         String quorum = users.lostQuorum();
         Reply refusal = new Reply.Failure(quorum.isEmpty() ? REFUSAL : REFUSAL + "; " + quorum);
-        return isTransaction ? new Plan.FinalAnswer(refusal) : new Plan.Answer(refusal);
+        return isFinal ? new Plan.FinalAnswer(refusal) : new Plan.Answer(refusal);
     }
 
     private void confirm(boolean isForRequest) {

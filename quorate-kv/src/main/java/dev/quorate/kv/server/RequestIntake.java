@@ -149,6 +149,7 @@ final class RequestIntake {
         KvServerOptions options = dispatcher.options();
         List<Bytes> request = held == null ? parser.next(received) : held;
         while (request != null && request.isEmpty()) {
+            session.transaction().refused(parser.takeSkippedName());
             request = parser.next(received);
         }
         if (request == null) {
@@ -251,6 +252,11 @@ final class RequestIntake {
     /// Whether memory is reserved for an incomplete request.
     boolean holdsUnfinished() {
         return reservedBytes > 0 || large != null;
+    }
+
+    /// Whether all received bytes are parsed, and all complete requests taken.
+    boolean isEmpty() {
+        return !received.isReadable() && held == null && next == null;
     }
 
     /// Total number of bytes received.

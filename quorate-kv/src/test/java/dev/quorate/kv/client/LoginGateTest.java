@@ -53,6 +53,15 @@ class LoginGateTest {
     }
 
     @Test
+    void commandsBehindARefusedSelectDoNotRunInAnotherDatabase() throws Exception {
+        store.isCutOff = true;
+        Client client = running.connect();
+
+        assertThat(client.call("SELECT 1")).startsWith("-CLUSTERDOWN");
+        assertThat(client.ended()).isTrue();
+    }
+
+    @Test
     void aClientThatClosesItsSideAtOnceIsServed() throws Exception {
         Client client = running.connect();
         client.raw("SET a 1\r\nGET a\r\n");

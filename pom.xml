@@ -78,8 +78,7 @@
     <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
     <tests.tags>!full</tests.tags>
     <service.seeds>3</service.seeds>
-    <sim.seconds>0</sim.seconds>
-    <sim.seedsMin>0</sim.seedsMin>
+    <sim.freshSeeds>1</sim.freshSeeds>
     <!-- two classes at a time, in modules whose tests wait more than they compute -->
     <tests.parallel>false</tests.parallel>
     <tests.junit>
@@ -228,8 +227,7 @@
             <argLine>${surefire.args} ${jvm.native}</argLine>
             <systemPropertyVariables>
               <service.seeds>${service.seeds}</service.seeds>
-              <sim.seconds>${sim.seconds}</sim.seconds>
-              <sim.seedsMin>${sim.seedsMin}</sim.seedsMin>
+              <sim.freshSeeds>${sim.freshSeeds}</sim.freshSeeds>
             </systemPropertyVariables>
             <groups>${tests.tags}</groups>
             <properties><configurationParameters>${tests.junit}</configurationParameters></properties>
@@ -318,8 +316,7 @@
       <properties>
         <tests.tags>full | sized</tests.tags>
         <service.seeds>20</service.seeds>
-        <sim.seconds>30</sim.seconds>
-        <sim.seedsMin>60</sim.seedsMin>
+        <sim.freshSeeds>15</sim.freshSeeds>
       </properties>
     </profile>
     <profile>

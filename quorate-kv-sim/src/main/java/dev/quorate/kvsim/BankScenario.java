@@ -5,7 +5,6 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
@@ -21,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The scenarios that run operations during transactions across groups. Clients transfer money
 /// while vShards move, changes are archived and backups are taken.
-public enum BankScenario implements ApplicationScenario {
+public enum BankScenario implements CountingScenario {
     /// At the end a backup is restored, under faults and while transactions lock slots.
     BANK,
 
@@ -36,12 +35,7 @@ public enum BankScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of operation has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
+    public Map<String, Integer> playCounting(SimCluster cluster) {
         SimBank bank = new SimBank(cluster);
         StoreScenario sizes = this == BANK ? StoreScenario.STORE_CALM : StoreScenario.STORE_RECOVER;
         boolean isCalm = this == BANK && bank.random.chance(0.3);

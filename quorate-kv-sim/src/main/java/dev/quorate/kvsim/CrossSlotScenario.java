@@ -2,7 +2,6 @@ package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
 import dev.quorate.metadata.GroupInfo;
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
@@ -18,7 +17,7 @@ import java.util.Map;
 
 /// Pipelining Redis clients use `MULTI`, `WATCH`, scripts, and multi-key and blocking commands
 /// across slots, while keys expire and vShards move.
-public enum CrossSlotScenario implements ApplicationScenario {
+public enum CrossSlotScenario implements CountingScenario {
     /// Crashes, partitions, pauses, and slow and full disks.
     STORE_SLOTS,
     /// No faults: every call must succeed.
@@ -32,12 +31,7 @@ public enum CrossSlotScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of call has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
+    public Map<String, Integer> playCounting(SimCluster cluster) {
         boolean isCalm =
                 this == STORE_LARGE ? cluster.random().chance(0.3) : this == STORE_SLOTS_CALM;
         CrossSlotStore store = new CrossSlotStore(cluster, isCalm, this == STORE_LARGE);

@@ -1,7 +1,6 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.gather.QueryLimits;
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
@@ -15,7 +14,7 @@ import java.util.Map;
 
 /// Gathers, streams, calls and jobs read unique items beside writes and transactions, while vShards
 /// move and groups are created and merged.
-public enum QueryScenario implements ApplicationScenario {
+public enum QueryScenario implements CountingScenario {
     /// Faults of processes, links, disks and clocks; slow query threads.
     QUERIES,
     /// No faults: every query must be complete.
@@ -31,12 +30,7 @@ public enum QueryScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of call has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
+    public Map<String, Integer> playCounting(SimCluster cluster) {
         Prng random = cluster.random();
         boolean isCalm = this == QUERIES_CALM || this == QUERIES_UPGRADE;
         SimConfig config = StoreScenario.STORE_CALM.config(random);

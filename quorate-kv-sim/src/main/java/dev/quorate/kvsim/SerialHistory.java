@@ -174,7 +174,7 @@ final class SerialHistory {
                         : new RedisModel(keys, 0).execute(one.call.commands());
         boolean isAborted =
                 one.watch != null
-                        && !ignored.get(one.watch.number)
+                        && (one.reply != null || !ignored.get(one.watch.number))
                         && !state.intact().contains(one.watch);
         if (isAborted
                 || (one.reply == null ? keys.equals(state.keys()) : !one.reply.equals(reply))) {

@@ -1,6 +1,5 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
@@ -11,7 +10,7 @@ import java.util.Map;
 
 /// The scenarios that run the operations of the store on a service, with or without `MovableState`.
 /// Clients write while vShards move and backups are taken.
-public enum ServiceScenario implements ApplicationScenario {
+public enum ServiceScenario implements CountingScenario {
     /// The last backup is restored, under faults.
     SERVICE_RESTORE,
     /// A majority is lost, and `quorate recover` continues with survivors that lag.
@@ -25,12 +24,7 @@ public enum ServiceScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of operation has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
+    public Map<String, Integer> playCounting(SimCluster cluster) {
         SimService service = new SimService(cluster);
         StoreScenario sizes =
                 this == SERVICE_RECOVER ? StoreScenario.STORE_RECOVER : StoreScenario.STORE_CALM;

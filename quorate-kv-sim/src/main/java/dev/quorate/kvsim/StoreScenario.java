@@ -2,7 +2,6 @@ package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
 import dev.quorate.raft.RaftConfig;
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
@@ -18,14 +17,14 @@ import java.util.Map;
 
 /// The scenarios that run the store. In all of them pipelining clients use every data type while
 /// vShards move, and backups and restores run, at random.
-public enum StoreScenario implements ApplicationScenario {
+public enum StoreScenario implements CountingScenario {
     /// Crashes, partitions, pauses, and slow and full disks.
     STORE,
 
     /// No faults: every call of a client without cluster support must succeed.
     STORE_CALM,
 
-    /// The cluster begins at the previous version, and its nodes are upgraded one by one.
+    /// The cluster begins at an earlier version, and its nodes are upgraded one by one.
     STORE_UPGRADE,
 
     /// A majority is lost, and `quorate recover` continues with survivors that lag.
@@ -45,13 +44,11 @@ public enum StoreScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of operation has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
-        int version = this == STORE_UPGRADE ? ClusterVersion.V3 : ClusterVersion.LATEST;
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        int version =
+                this == STORE_UPGRADE
+                        ? cluster.random().pick(List.of(ClusterVersion.V3, ClusterVersion.V4))
+                        : ClusterVersion.LATEST;
         SimStore store = new SimStore(cluster, version);
         cluster.create(store, config(store.random), faults(store.random), SECONDS, version);
         try {

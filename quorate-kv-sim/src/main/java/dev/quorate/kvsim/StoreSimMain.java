@@ -27,6 +27,7 @@ public final class StoreSimMain {
         return Stream.<ApplicationScenario[]>of(
                         StoreScenario.values(),
                         CrossSlotScenario.values(),
+                        PlainPortScenario.values(),
                         ServiceScenario.values(),
                         TransactionScenario.values(),
                         BankScenario.values(),

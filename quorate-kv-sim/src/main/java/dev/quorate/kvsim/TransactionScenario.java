@@ -1,7 +1,6 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
@@ -18,7 +17,7 @@ import java.util.Map;
 
 /// Transactions append unique numbers to several lists, beside plain commands, timers and
 /// snapshots, while vShards move and groups are created and merged.
-public enum TransactionScenario implements ApplicationScenario {
+public enum TransactionScenario implements CountingScenario {
     /// Faults of processes, links, disks and clocks; late and repeated steps.
     TRANSACTIONS,
     /// No faults: every transaction must succeed.
@@ -38,12 +37,7 @@ public enum TransactionScenario implements ApplicationScenario {
     }
 
     @Override
-    public void play(SimCluster cluster) {
-        playCounting(cluster);
-    }
-
-    /// Runs the scenario, and returns how often each kind of call has succeeded.
-    Map<String, Integer> playCounting(SimCluster cluster) {
+    public Map<String, Integer> playCounting(SimCluster cluster) {
         Prng random = cluster.random();
         boolean hasRoles = random.chance(0.2);
         SimTransactions program =

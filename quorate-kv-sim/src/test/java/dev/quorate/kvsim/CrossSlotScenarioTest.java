@@ -2,34 +2,25 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Report;
-import dev.quorate.sim.SimCluster;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// System properties: `slots.seeds` (seeds of each scenario) and `sim.base` (the first one).
+/// What fixed seeds cover; [FreshSeedsTest] runs new ones.
 class CrossSlotScenarioTest {
     @ParameterizedTest
     @EnumSource
     @Tag("full")
     void seedsHaveASerialOrder(CrossSlotScenario scenario) {
-        Map<String, Integer> counts = new TreeMap<>();
-        long first = Long.getLong("sim.base", 1);
-        int seeds =
-                Integer.getInteger(
-                        "slots.seeds", scenario == CrossSlotScenario.STORE_LARGE ? 4 : 10);
-        for (long seed = first; seed < first + seeds; seed++) {
-            new Counting(scenario, counts).run(seed);
-        }
-        System.getLogger(scenario.label()).log(System.Logger.Level.INFO, counts.toString());
+        int seeds = scenario == CrossSlotScenario.STORE_LARGE ? 4 : 10;
+        Map<String, Integer> counts = scenario.count(1, seeds);
+
         assertThat(counts)
                 .containsKeys(
                         "calls",
@@ -47,22 +38,8 @@ class CrossSlotScenarioTest {
         if (scenario.label().endsWith("calm")) {
             assertThat(counts).containsKey("subscribers that lost messages");
         }
-        Report once = scenario.run(first);
-        assertThat(scenario.run(first)).isEqualTo(once);
-    }
-
-    private record Counting(CrossSlotScenario scenario, Map<String, Integer> counts)
-            implements ApplicationScenario {
-        @Override
-        public String label() {
-            return scenario.label();
-        }
-
-        @Override
-        public void play(SimCluster cluster) {
-            scenario.playCounting(cluster)
-                    .forEach((what, count) -> counts.merge(what, count, Integer::sum));
-        }
+        Report once = scenario.run(1);
+        assertThat(scenario.run(1)).isEqualTo(once);
     }
 
     @ParameterizedTest

@@ -2,9 +2,7 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Report;
-import dev.quorate.sim.SimCluster;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -12,19 +10,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// System properties: `service.seeds` (seeds of each scenario) and `sim.base` (the first one).
+/// What fixed seeds cover; [FreshSeedsTest] runs new ones.
 @Tag("full")
 class ServiceScenarioTest {
     @Test
     void seedsFindNoViolationAndReachEveryKindOfOperation() {
         Map<String, Integer> counts = new TreeMap<>();
-        long first = Long.getLong("sim.base", 1);
+
         for (ServiceScenario scenario : ServiceScenario.values()) {
-            for (long seed = first; seed < first + Long.getLong("service.seeds", 15); seed++) {
-                new Counting(scenario, counts).run(seed);
-            }
+            counts.putAll(scenario.count(1, 20));
         }
-        System.getLogger("service seeds").log(System.Logger.Level.INFO, counts.toString());
+
         assertThat(counts)
                 .containsKeys(
                         "backups",
@@ -32,20 +28,6 @@ class ServiceScenarioTest {
                         "restores of undivided states",
                         "recoveries",
                         "decisions without classes");
-    }
-
-    private record Counting(ServiceScenario scenario, Map<String, Integer> counts)
-            implements ApplicationScenario {
-        @Override
-        public String label() {
-            return scenario.label();
-        }
-
-        @Override
-        public void play(SimCluster cluster) {
-            scenario.playCounting(cluster)
-                    .forEach((what, count) -> counts.merge(what, count, Integer::sum));
-        }
     }
 
     @ParameterizedTest

@@ -2,9 +2,7 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.Report;
-import dev.quorate.sim.SimCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,22 +16,18 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// System properties: `store.seeds` (seeds of each scenario) and `sim.base` (the first one).
+/// What fixed seeds cover; [FreshSeedsTest] runs new ones.
 class StoreScenarioTest {
     @Test
     @Tag("full")
     void seedsFindNoViolationAndReachEveryKindOfOperation() {
         Map<String, Integer> counts = new TreeMap<>();
-        long first = Long.getLong("sim.base", 1);
+
         for (StoreScenario scenario : StoreScenario.values()) {
             // an outage takes ten times as long
-            long seeds =
-                    Long.getLong("store.seeds", scenario == StoreScenario.STORE_OUTAGE ? 4 : 40);
-            for (long seed = first; seed < first + seeds; seed++) {
-                new Counting(scenario, counts).run(seed);
-            }
+            counts.putAll(scenario.count(1, scenario == StoreScenario.STORE_OUTAGE ? 4 : 40));
         }
-        System.getLogger("store seeds").log(System.Logger.Level.INFO, counts.toString());
+
         assertThat(counts)
                 .containsKeys(
                         "calls",
@@ -46,20 +40,6 @@ class StoreScenarioTest {
                         "cancelled restores",
                         "recoveries",
                         "recoveries with copies");
-    }
-
-    private record Counting(StoreScenario scenario, Map<String, Integer> counts)
-            implements ApplicationScenario {
-        @Override
-        public String label() {
-            return scenario.label();
-        }
-
-        @Override
-        public void play(SimCluster cluster) {
-            scenario.playCounting(cluster)
-                    .forEach((what, count) -> counts.merge(what, count, Integer::sum));
-        }
     }
 
     @ParameterizedTest

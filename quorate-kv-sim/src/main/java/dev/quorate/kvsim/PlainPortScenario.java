@@ -1,0 +1,48 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.Violation;
+import dev.quorate.types.ClusterVersion;
+import java.util.Locale;
+import java.util.Map;
+
+/// Situations on the plain port that random faults rarely create.
+public enum PlainPortScenario implements CountingScenario {
+    /// Replies to commits and to `WATCH` are lost: [LostReplies].
+    STORE_DOUBT,
+    /// Keys expire during transactions: [ExpiringPairs].
+    STORE_EXPIRY;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        PlainPortStore store =
+                switch (this) {
+                    case STORE_DOUBT -> new LostReplies(cluster);
+                    case STORE_EXPIRY -> new ExpiringPairs(cluster);
+                };
+        cluster.create(
+                store,
+                StoreScenario.STORE_CALM.config(store.random),
+                Faults.NONE,
+                1,
+                ClusterVersion.LATEST);
+        try {
+            cluster.simulation().heal();
+            new ClusterRest(store).await();
+            store.run();
+            return store.counts;
+        } catch (Violation violation) {
+            throw violation;
+        } catch (RuntimeException bug) {
+            throw cluster.unsafe("the store failed", bug);
+        } finally {
+            store.close();
+        }
+    }
+}

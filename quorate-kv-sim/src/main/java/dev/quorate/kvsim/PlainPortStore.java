@@ -1,0 +1,114 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.kv.route.CommandOrder;
+import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.state.DataRequests;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// The store with connections to the plain port, whose replies go to callbacks. Its nodes must not
+/// crash.
+abstract class PlainPortStore extends SimProgram {
+    private static final StoreMachine.Sizes SIZES =
+            new StoreMachine.Sizes(200_000, 1_000, BurstClients.KEPT_BYTES);
+
+    private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
+    private final List<PlainClient> clients = new ArrayList<>();
+
+    PlainPortStore(SimCluster cluster) {
+        super(cluster);
+    }
+
+    /// Runs the clients and their checks on a cluster that is at rest.
+    abstract void run();
+
+    /// A connection that sends its queued calls as one pipeline.
+    static final class PlainClient {
+        private final RespChannel channel;
+        private final List<RedisCall> queued = new ArrayList<>();
+        private final ArrayDeque<Consumer<String>> callbacks = new ArrayDeque<>();
+
+        private PlainClient(RespChannel channel) {
+            this.channel = channel;
+        }
+
+        /// Queues a command, or a transaction whose commands are separated by semicolons.
+        PlainClient call(String commands, Consumer<String> callback) {
+            queued.add(
+                    new RedisCall(
+                            RedisCall.Kind.WRITE,
+                            new VShardId(0),
+                            Stream.of(commands.split(";"))
+                                    .map(line -> List.of(line.split(" ")))
+                                    .toList()));
+            callbacks.add(callback);
+            return this;
+        }
+
+        void send() {
+            channel.send(queued);
+            queued.clear();
+        }
+
+        boolean isIdle() {
+            return callbacks.isEmpty();
+        }
+    }
+
+    PlainClient connect(NodeId node) {
+        clients.add(
+                new PlainClient(
+                        new RespChannel(Objects.requireNonNull(listeners.get(process(node))))));
+        return clients.getLast();
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        listeners.put(
+                process,
+                RespChannel.listener(
+                        process.node,
+                        RespChannel.options(ListenerRole.PLAIN)
+                                .withOrder(CommandOrder.CONNECTION)));
+    }
+
+    @Override
+    int inFlight() {
+        return clients.stream().mapToInt(client -> client.callbacks.size()).sum();
+    }
+
+    @Override
+    void receive() {
+        for (PlainClient client : clients) {
+            client.channel.receive().forEach(reply -> client.callbacks.remove().accept(reply));
+        }
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return new StoreMachine(group, SIZES, StoreMachine.Observer.NONE, new SimEngine());
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return StoredRows.of(snapshot).hash();
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return DataRequests.versionOf(command);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.quorate.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sim.Report;
+import dev.quorate.sim.Scenario;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/// Runs new seeds of every scenario of `quorate sim`. The first seed follows from the commit, so
+/// that every machine runs the same ones.
+///
+/// System properties: `sim.freshSeeds` (seeds of each scenario) and `sim.base` (the first one).
+@Tag("sized")
+class FreshSeedsTest {
+    private static final long SEEDS = Long.getLong("sim.freshSeeds", 1);
+    private static final long BASE = base();
+
+    @TestFactory
+    Stream<DynamicTest> freshSeedsFindNoViolation() {
+        return Stream.concat(
+                Stream.of(Scenario.values()).map(one -> seedsOf(one.label(), one::run)),
+                StoreSimMain.scenarios().stream().map(one -> seedsOf(one.label(), one::run)));
+    }
+
+    /// A run that violates an invariant throws, with the command that replays it.
+    private static DynamicTest seedsOf(String label, LongFunction<Report> run) {
+        return DynamicTest.dynamicTest(
+                "%s from 0x%x".formatted(label, BASE),
+                () ->
+                        assertThat(LongStream.range(BASE, BASE + SEEDS).mapToObj(run))
+                                .isNotEmpty()
+                                .allMatch(report -> report.events() > 0));
+    }
+
+    private static long base() {
+        Long given = Long.getLong("sim.base");
+        return given != null ? given : commit().map(FreshSeedsTest::seedOf).orElse(1L);
+    }
+
+    private static long seedOf(String commit) {
+        return Long.parseUnsignedLong(commit.substring(0, 10), 16) << 12;
+    }
+
+    private static Optional<String> commit() {
+        try {
+            Process git = new ProcessBuilder("git", "rev-parse", "HEAD").start();
+            String id =
+                    new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            return git.waitFor() == 0 && id.matches("[0-9a-f]{40}")
+                    ? Optional.of(id)
+                    : Optional.empty();
+        } catch (IOException noGit) {
+            return Optional.empty();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+}

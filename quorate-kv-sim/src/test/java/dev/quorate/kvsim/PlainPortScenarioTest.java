@@ -1,0 +1,19 @@
+package dev.quorate.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PlainPortScenarioTest {
+    @Test
+    void writesInDoubtTakeEffectOnceAndFailedWatchesGuard() {
+        assertThat(PlainPortScenario.STORE_DOUBT.count(1, 4))
+                .containsKeys("writes", "applied writes in doubt", "failed watches");
+    }
+
+    @Test
+    void keysWithOneExpiryTimeVanishTogether() {
+        assertThat(PlainPortScenario.STORE_EXPIRY.count(1, 4))
+                .containsKeys("live pairs", "expired pairs");
+    }
+}

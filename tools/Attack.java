@@ -1,175 +1,223 @@
 import dev.quorate.kvsim.StoreSimMain;
 import dev.quorate.sim.Scenario;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.junit.platform.engine.Filter;
+import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// What `Mutants` starts in a process of its own: the tests of a module, the nearest first, then
-/// the simulator, until something fails.
+/// The process that [Mutants] starts: runs checks until one fails or hangs, and writes its name to
+/// a file. A check is `test CLASS [METHOD]` or `sim SCENARIO SEED`.
 final class Attack {
-    static final String KILLED = "KILLED ";
-    static final String SURVIVED = "SURVIVED";
+    static final String SEARCH = "search";
+    static final String CONFIRM = "confirm";
 
-    /// Begins the name of a scenario of the store, where that of a package may stand.
-    static final String STORE = "sim-";
+    private static final Path TESTS = Path.of("src/test/java/dev/quorate");
 
-    /// Seeds of the store for each round: some of its bugs need hundreds.
-    private static final int STORE_SEEDS = 50;
+    /// Seeds of a mutant's own scenario for each round: some bugs need hundreds.
+    private static final int OWN_SEEDS = 50;
 
-    static final String HANGS = "HANGS";
-    static final String STOP_AT_FIRST = "stop";
-    static final String REPORT_ALL = "report";
+    /// Time after which one check hangs. Without a mutant it must end in half of it.
+    private static final Duration HANG = Duration.ofMinutes(3);
 
-    /// Packages with tests worth running for every change, per module.
-    private static final Map<String, List<String>> PACKAGES =
-            Map.of(
-                    "quorate-core",
-                            List.of("raft", "session", "shard", "check", "core", "placement"),
-                    "quorate-storage", List.of("storage"));
+    /// Mutants in these packages face the tests of all of them, and all scenarios of Raft.
+    private static final List<String> RAFT_PACKAGES =
+            List.of("raft", "session", "shard", "check", "core", "placement", "storage");
 
-    private final boolean stopAtFirst;
-    private final Set<String> skipped;
+    private record Running(String check, long sinceNanos) {}
 
-    private Attack(boolean stopAtFirst, Set<String> skipped) {
-        this.stopAtFirst = stopAtFirst;
-        this.skipped = skipped;
+    private final Path result;
+    private volatile Running running = new Running("", System.nanoTime());
+
+    private Attack(Path result) {
+        this.result = result;
     }
 
-    public static void main(String[] arguments) throws IOException {
-        String module = arguments[0];
-        String first = arguments[1];
-        long firstSeed = Long.parseLong(arguments[2]);
-        int rounds = Integer.parseInt(arguments[3]);
-        Attack attack =
-                new Attack(
-                        arguments[4].equals(STOP_AT_FIRST),
-                        new HashSet<>(Files.readAllLines(Path.of(arguments[5]))));
-        if (first.startsWith(STORE)) {
-            attack.simulateOne(
-                    first.substring(STORE.length()),
-                    firstSeed,
-                    attack.stopAtFirst ? rounds * STORE_SEEDS : rounds);
-        } else {
-            attack.test(first);
+    public static void main(String[] arguments) throws InterruptedException {
+        Attack attack = new Attack(Path.of(arguments[0]));
+        Thread checks = Thread.ofPlatform().stackSize(8 << 20).start(() -> attack.run(arguments));
+        long limitNanos = HANG.toNanos() / (arguments[1].equals(CONFIRM) ? 2 : 1);
+        while (!checks.join(Duration.ofSeconds(1))) {
+            Running now = attack.running;
+            if (System.nanoTime() - now.sinceNanos() > limitNanos) {
+                System.out.println(now.check() + " hangs at " + List.of(checks.getStackTrace()));
+                attack.end(now.check());
+            }
         }
-        if (isOfRaft(module, first)) {
-            PACKAGES.get(module).stream().filter(name -> !name.equals(first)).forEach(attack::test);
-            attack.simulate(firstSeed, rounds);
+        Runtime.getRuntime().halt(1);
+    }
+
+    private void run(String[] arguments) {
+        try {
+            if (arguments[1].equals(CONFIRM)) {
+                Stream.of(arguments).skip(2).forEach(this::check);
+            } else {
+                String scenario = arguments[4];
+                if (scenario.isEmpty() || arguments[2].startsWith("sim " + scenario + " ")) {
+                    check(arguments[2]);
+                }
+                search(
+                        Path.of(arguments[3]),
+                        scenario,
+                        Long.parseLong(arguments[5]),
+                        Integer.parseInt(arguments[6]));
+            }
+            end("");
+        } catch (OutOfMemoryError notReportedByJunit) {
+            end(running.check());
         }
-        System.out.println(SURVIVED);
+    }
+
+    private synchronized void end(String failedCheck) {
+        try {
+            Files.writeString(result, failedCheck);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
         Runtime.getRuntime().halt(0);
     }
 
-    /// Whether changes in a package are also attacked by the tests around it, and by all scenarios
-    /// of Raft.
-    static boolean isOfRaft(String module, String packageName) {
-        return PACKAGES.containsKey(module)
-                && (packageName.equals("none") || PACKAGES.get(module).contains(packageName));
+    /// Runs a check by its name, if it still exists.
+    private void check(String name) {
+        String[] words = name.split(" ");
+        if (words[0].equals("sim")) {
+            play(words[1], Long.parseUnsignedLong(words[2].substring(2), 16));
+        } else if (words[0].equals("test") && Files.exists(sourceOf(words[1]))) {
+            PostDiscoveryFilter named =
+                    test ->
+                            FilterResult.includedIf(
+                                    words.length < 3
+                                            || (test.getSource().orElse(null)
+                                                            instanceof MethodSource method
+                                                    && method.getMethodName().equals(words[2])));
+            test(words[1], named);
+        }
     }
 
-    private void killed(String killer) {
-        if (skipped.contains(killer)) {
+    private void search(Path mutated, String scenario, long firstSeed, int rounds) {
+        if (!scenario.isEmpty()) {
+            simulate(List.of(scenario), firstSeed, rounds * OWN_SEEDS);
             return;
         }
-        System.out.println(KILLED + killer);
-        System.out.flush();
-        if (stopAtFirst) {
-            Runtime.getRuntime().halt(1);
+        String type = nameOf(mutated);
+        boolean isOfRaft = RAFT_PACKAGES.contains(topPackage(type));
+        List<String> tests = testsNear(type, isOfRaft ? RAFT_PACKAGES : List.of(topPackage(type)));
+        tests.forEach(test -> test(test, TagFilter.excludeTags("full")));
+        tests.forEach(test -> test(test, TagFilter.includeTags("full")));
+        if (isOfRaft) {
+            simulate(Stream.of(Scenario.values()).map(Scenario::label).toList(), firstSeed, rounds);
         }
     }
 
-    private void test(String packageName) {
-        Launcher launcher = LauncherFactory.create();
-        launcher.execute(
-                LauncherDiscoveryRequestBuilder.request()
-                        .selectors(DiscoverySelectors.selectPackage("dev.quorate." + packageName))
-                        .filters(ClassNameFilter.includeClassNamePatterns(".*Test"))
-                        .build(),
-                new TestExecutionListener() {
-                    @Override
-                    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-                        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-                            result.getThrowable().ifPresent(Throwable::printStackTrace);
-                            killed(name(test));
-                        }
-                    }
-                });
-    }
-
-    private static String name(TestIdentifier test) {
-        return switch (test.getSource().orElse(null)) {
-            case MethodSource method ->
-                    simple(method.getClassName()) + "." + method.getMethodName();
-            case ClassSource of -> simple(of.getClassName());
-            case null, default -> test.getDisplayName();
-        };
-    }
-
-    private static String simple(String className) {
-        return className.substring(className.lastIndexOf('.') + 1);
-    }
-
-    private void simulate(long firstSeed, int rounds) throws IOException {
-        Path kept = Path.of("../quorate-sim/src/test/resources/regressions.txt");
-        for (String line : Files.readAllLines(kept)) {
-            if (!line.isBlank() && !line.startsWith("#")) {
-                String[] words = line.split(" +", 3);
-                long seed = Long.parseUnsignedLong(words[1].substring(2), 16);
-                play(Scenario.named(words[0]).orElseThrow(), seed);
-            }
+    /// The test classes of some packages, in the order in which they are likely to cover a class.
+    private static List<String> testsNear(String type, List<String> packages) {
+        String simple = type.substring(type.lastIndexOf('.') + 1);
+        String ownPackage = type.substring(0, type.length() - simple.length());
+        try (Stream<Path> files = Files.walk(TESTS)) {
+            return files.map(Attack::nameOf)
+                    .filter(test -> test.endsWith("Test") && packages.contains(topPackage(test)))
+                    .sorted(
+                            Comparator.comparing((String test) -> !test.contains(simple))
+                                    .thenComparing(test -> test.contains("Fuzz"))
+                                    .thenComparing(test -> !test.startsWith(ownPackage))
+                                    .thenComparing(test -> !read(sourceOf(test)).contains(simple))
+                                    .thenComparing(Comparator.reverseOrder()))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
-            for (Scenario scenario : Scenario.values()) {
+    }
+
+    /// The name of a source's class, without `dev.quorate`.
+    private static String nameOf(Path source) {
+        return source.toString().replaceAll(".*/dev/quorate/|\\.java$", "").replace('/', '.');
+    }
+
+    private static String topPackage(String type) {
+        return type.split("\\.")[0];
+    }
+
+    private static Path sourceOf(String test) {
+        return TESTS.resolve(test.replace('.', '/') + ".java");
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void test(String type, Filter<?> filter) {
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass("dev.quorate." + type))
+                                .filters(filter)
+                                .build(),
+                        new TestExecutionListener() {
+                            @Override
+                            public void executionStarted(TestIdentifier test) {
+                                running = new Running(name(test), System.nanoTime());
+                            }
+
+                            @Override
+                            public void executionFinished(
+                                    TestIdentifier test, TestExecutionResult outcome) {
+                                if (outcome.getStatus() == TestExecutionResult.Status.FAILED) {
+                                    outcome.getThrowable().ifPresent(Throwable::printStackTrace);
+                                    end(name(test));
+                                }
+                            }
+
+                            private String name(TestIdentifier test) {
+                                return test.getSource().orElse(null) instanceof MethodSource method
+                                        ? "test " + type + " " + method.getMethodName()
+                                        : "test " + type;
+                            }
+                        });
+    }
+
+    private void simulate(List<String> scenarios, long firstSeed, int seeds) {
+        Stream.of("quorate-sim", "quorate-kv-sim")
+                .flatMap(module ->
+                        read(Path.of("..", module, "src/test/resources/regressions.txt")).lines())
+                .map(line -> line.split(" +", 3))
+                .filter(words -> scenarios.contains(words[0]))
+                .forEach(words -> check("sim " + words[0] + " " + words[1]));
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            for (String scenario : scenarios) {
                 play(scenario, seed);
             }
         }
     }
 
-    private void simulateOne(String label, long firstSeed, int seeds) throws IOException {
+    private void play(String label, long seed) {
         Scenario ofRaft = Scenario.named(label).orElse(null);
         LongConsumer run = ofRaft == null ? StoreSimMain.scenario(label)::run : ofRaft::run;
-        String module = ofRaft == null ? "quorate-kv-sim" : "quorate-sim";
-        for (String line :
-                Files.readAllLines(Path.of("..", module, "src/test/resources/regressions.txt"))) {
-            String[] words = line.split(" +", 3);
-            if (words[0].equals(label)) {
-                play(label, run, Long.decode(words[1]));
-            }
-        }
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            play(label, run, seed);
-        }
-    }
-
-    private void play(Scenario scenario, long seed) {
-        play(scenario.label(), scenario::run, seed);
-    }
-
-    private void play(String label, LongConsumer run, long seed) {
-        String name = "sim " + label + " 0x" + Long.toHexString(seed);
-        if (skipped.contains(name)) {
-            return;
-        }
+        running = new Running("sim " + label + " 0x" + Long.toHexString(seed), System.nanoTime());
         try {
             run.accept(seed);
         } catch (RuntimeException | Error violation) {
             violation.printStackTrace();
-            killed(name);
+            end(running.check());
         }
     }
 }

@@ -59,16 +59,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.GeometryFixer;
 import org.locationtech.jts.io.WKTReader;
 
-/// The known answers of public data sets, on five nodes; `../shared/data/README.md` has their
-/// sources.
+/// The known answers of public data sets, on five nodes; `docs/TESTING.md` has their sources.
 @Tag("full")
+@EnabledIfEnvironmentVariable(named = "QUORATE_TEST_DATA", matches = ".+")
 class PublicDataTest {
-    private static final Path DATA = Path.of("../../shared/data");
+    private static final Path DATA = Path.of(System.getenv().getOrDefault("QUORATE_TEST_DATA", ""));
 
     @TempDir static Path directory;
     private static TableNodes nodes;

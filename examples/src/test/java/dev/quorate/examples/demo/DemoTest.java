@@ -1,7 +1,6 @@
 package dev.quorate.examples.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,16 +8,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the demo as a process on real data, whose answers were computed independently.
 @Tag("full")
+@EnabledIfEnvironmentVariable(named = "QUORATE_TEST_DATA", matches = ".+")
 class DemoTest {
-    private static final Path DATA = Path.of("../../shared/data");
+    private static final Path DATA = Path.of(System.getenv().getOrDefault("QUORATE_TEST_DATA", ""));
 
     @Test
     void realDataGivesTheKnownAnswersInEveryRound(@TempDir Path directory) throws Exception {
-        assumeTrue(Files.isDirectory(DATA), "the data is not part of the repository");
+
         Path output = directory.resolve("output");
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         Process demo =

@@ -1,0 +1,38 @@
+# Sourced by .ci/run: installs the programs that the full tier uses, and finds its optional inputs.
+
+sudo=$([ "$(id -u)" = 0 ] || command -v sudo || true)
+missing=()
+command -v redis-cli >/dev/null && command -v redis-benchmark >/dev/null || missing+=(redis-tools)
+command -v redis-server >/dev/null || missing+=(redis-server)
+/usr/bin/python3 -c "import redis" 2>/dev/null || missing+=(python3-redis)
+/usr/bin/python3 -c "import celery" 2>/dev/null || missing+=(python3-celery)
+/usr/bin/python3 -c "import django_redis" 2>/dev/null || missing+=(python3-django-redis)
+command -v prometheus-redis-exporter >/dev/null || missing+=(prometheus-redis-exporter)
+command -v promtool >/dev/null || missing+=(prometheus)
+command -v sidekiq >/dev/null || missing+=(ruby-sidekiq)
+command -v node >/dev/null && command -v npm >/dev/null || missing+=(nodejs npm)
+command -v chromium >/dev/null && command -v chromedriver >/dev/null || missing+=(chromium chromium-driver)
+command -v ip >/dev/null && command -v nft >/dev/null || missing+=(iproute2 nftables)
+command -v socat >/dev/null && command -v ps >/dev/null || missing+=(socat procps)
+if [ ${#missing[@]} -gt 0 ]; then
+    $sudo apt-get update -q || echo "apt-get update failed; trying the install anyway"
+    DEBIAN_FRONTEND=noninteractive $sudo apt-get install -q -y --no-install-recommends "${missing[@]}"
+fi
+
+# Debian has only an old Redis; conda-forge has the current Redis and Valkey.
+if [ -z "${QUORATE_TEST_SERVERS:-}" ]; then
+    QUORATE_TEST_SERVERS=$(command -v redis-server)
+    for server in redis-server valkey-server; do
+        prefix=$PWD/target/programs/$server
+        if command -v micromamba >/dev/null; then
+            [ -x "$prefix/bin/$server" ] || micromamba create -q -y -p "$prefix" -c conda-forge "$server" || exit 1
+            QUORATE_TEST_SERVERS+=:$prefix/bin/$server
+        else
+            left_out+=("import and export with the current $server: micromamba is not installed")
+        fi
+    done
+    export QUORATE_TEST_SERVERS
+fi
+
+[ -n "${QUORATE_TEST_DATA:-}" ] || [ ! -d ../shared/data ] || QUORATE_TEST_DATA=../shared/data
+[ -z "${QUORATE_TEST_DATA:-}" ] || export QUORATE_TEST_DATA="$(readlink -f "$QUORATE_TEST_DATA")"

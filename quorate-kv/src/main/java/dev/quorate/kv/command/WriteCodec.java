@@ -388,7 +388,7 @@ public final class WriteCodec {
     }
 
     /// Begins the rows that a transaction has changed. They are no [KvWrite]: only the holder of a
-    /// lock may send them.
+    /// lock may send them. Rows have no semantics, so their header names version 4 in all versions.
     public static BytesWriter beginRows() {
         return new BytesWriter().u8(VERSIONED).u8(ClusterVersion.V4).u8(ROWS);
     }

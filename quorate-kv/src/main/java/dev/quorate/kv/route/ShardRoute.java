@@ -102,7 +102,12 @@ public final class ShardRoute {
                 runner == null
                         ? null
                         : new KeyTransactions(
-                                runner, cluster.scheduler(), deadline, scripts, receivers);
+                                runner,
+                                cluster.scheduler(),
+                                deadline,
+                                scripts,
+                                receivers,
+                                cluster::version);
     }
 
     /// Whether the keys of a request may be in several slots.

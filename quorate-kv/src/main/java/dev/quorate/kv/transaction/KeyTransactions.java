@@ -7,6 +7,7 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /// Turns requests into jobs for the node's transaction runner. Thread-safe.
 public final class KeyTransactions {
@@ -47,13 +49,16 @@ public final class KeyTransactions {
     private final PipelineMerger reads;
     private final PipelineMerger writes;
     private final Receivers receivers;
+    private final IntSupplier clusterVersion;
 
     public KeyTransactions(
             TransactionRunner runner,
             Scheduler scheduler,
             Duration deadline,
             ScriptReach scripts,
-            Receivers receivers) {
+            Receivers receivers,
+            IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.receivers = receivers;
         this.runner = runner;
         this.scheduler = scheduler;
@@ -241,6 +246,7 @@ public final class KeyTransactions {
                         workspace.allowStaging(stagedStamps);
                     }
                     workspace.countWith(receivers);
+                    workspace.follow(new Semantics(clusterVersion.getAsInt()));
                     if (isLarge) {
                         workspace.fetchMany(KeyRead.of(requests.getFirst().step()));
                     } else {

@@ -11,6 +11,7 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.state.StepExecutor;
 import dev.quorate.kv.state.StepKeys;
@@ -86,6 +87,12 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Fetches the keys that the next requests name.
     void fetch(List<KeyRead> reads) {
         stored.fetch(reads);
+    }
+
+    /// Sets the rules of the next requests. They must be those of the cluster's version, because
+    /// replicas of an earlier release store the resulting rows.
+    void follow(Semantics semantics) {
+        keys.follow(semantics);
     }
 
     /// Lets scripts count the receivers of their messages.

@@ -44,7 +44,10 @@ class CompatibilityPageTest {
         section.table("what", "at most");
         section.row("key", size(Limits.KEY_BYTES_MAX));
         section.row("value; an entry of a stream", size(Limits.VALUE_BYTES_MAX));
-        section.row("member of a set or sorted set", size(Limits.MEMBER_BYTES_MAX));
+        section.row("name of a field of a hash", size(Limits.KEY_BYTES_MAX));
+        section.row(
+                "member of a set or sorted set; name of a stream's group or consumer",
+                size(Limits.MEMBER_BYTES_MAX));
         section.row("channel, or pattern of channels", "1 KiB");
         section.row(
                 "arguments of a request or transaction, together", size(Limits.REQUEST_BYTES_MAX));

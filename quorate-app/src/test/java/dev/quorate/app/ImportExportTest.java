@@ -12,7 +12,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.SafeEncoder;
 
@@ -111,8 +115,101 @@ class ImportExportTest {
         assertThat(actual).as(output.toString()).isEqualTo(code);
     }
 
-    @Test
-    void keysOfAllTypesGoToANodeAndBack() throws IOException {
+    private void useSource(String program) throws IOException {
+        source.close();
+        source = new LocalRedis(program, directory.resolve("other source"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.quorate.app.LocalRedis#programs")
+    void elementsAtTheBordersOfEncodingsGoThereAndBack(String program) throws IOException {
+        useSource(program);
+        source.run("CONFIG SET list-max-listpack-size -5 hash-max-listpack-value 3000000");
+        List<String> elements = new ArrayList<>();
+        for (int step = -1; step <= 1; step++) {
+            for (int bits : List.of(0, 7, 12, 15, 23, 31, 63)) {
+                elements.add(Long.toString(step + (1L << bits)));
+                elements.add(Long.toString(step - (1L << bits)));
+            }
+            for (int length : List.of(1, 63, 125, 4_095, 16_378, 2_097_146)) {
+                elements.add("x".repeat(length + step));
+            }
+        }
+        for (int i = 0; i < elements.size(); i++) {
+            String element = elements.get(i);
+            source.run(
+                    "RPUSH list " + element,
+                    "HSET hash " + i + " " + element,
+                    "XADD stream * f " + element + " g b");
+        }
+        Path file = Files.createDirectory(directory.resolve("back")).resolve("dump.rdb");
+
+        expect(0, "import", source.url(), "--to", target.url());
+        assertThat(target.digest()).isEqualTo(source.digest());
+        expect(3, "export", file, "--from", target.url());
+        assertThat(output.toString())
+                .contains("\"stream\" has a field or value", "--listpacks old");
+        expect(
+                0,
+                "export",
+                file,
+                "--from",
+                target.url(),
+                "--replace",
+                "--listpacks",
+                layoutOf(source));
+        try (LocalRedis back = new LocalRedis(program, file.getParent())) {
+            assertThat(back.digest()).isEqualTo(source.digest());
+        }
+    }
+
+    private static String layoutOf(LocalRedis redis) {
+        redis.run("CONFIG SET rdbcompression no", "XADD probe * f " + "x".repeat(16_378));
+        String dump = HexFormat.of().formatHex(redis.client().dump("probe"));
+        redis.run("DEL probe");
+        return dump.contains("787800ffff") ? "old" : "current";
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.quorate.app.LocalRedis#programs")
+    void newerTypesAreNamedAndEndNoImport(String program) throws IOException {
+        useSource(program);
+        source.run("XADD fits * a 1", "HSET HSET " + "f".repeat(Limits.KEY_BYTES_MAX + 1) + " 1");
+        List<String> unfit = new ArrayList<>(List.of("key \"HSET\""));
+        Map.of(
+                        "HEXPIRE",
+                        "HSET @ a 1;HEXPIRE @ 1000 FIELDS 1 a",
+                        "ARSET",
+                        "ARSET @ 0 a 1 2.5 a-longer-element;ARINSERT @ b",
+                        "VADD",
+                        "VADD @ VALUES 2 1 2 a",
+                        "XNACK",
+                        "XADD @ 1-1 a 1;XGROUP CREATE @ g 0;XREADGROUP GROUP g c STREAMS @ >;XNACK"
+                                + " @ g FAIL IDS 1 1-1")
+                .forEach((command, lines) -> {
+                    if (source.has(command)) {
+                        source.run(lines.replace("@", command).split(";", -1));
+                        unfit.add("key \"" + command + "\"");
+                    }
+                });
+        if (source.has("XCFGSET")) {
+            source.run("XADD fits IDMP producer request * a 2");
+        }
+
+        expect(3, "import", source.save(), "--dry-run");
+        assertThat(output.toString()).contains(unfit);
+        expect(0, "import", source.url(), "--to", target.url(), "--skip-unfit");
+        assertThat(output.toString()).contains(unfit);
+        assertThat(target.client().keys("*")).containsExactly("fits");
+        assertThat(target.call("DEBUG DIGEST-VALUE fits"))
+                .usingRecursiveComparison()
+                .isEqualTo(source.call("DEBUG DIGEST-VALUE fits"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.quorate.app.LocalRedis#programs")
+    void keysOfAllTypesGoToANodeAndBack(String program) throws IOException {
+        useSource(program);
         source.run(SMALL_KEYS);
         source.client().eval(LARGE_KEYS);
         FreePorts ports = new FreePorts(new Random());
@@ -135,7 +232,7 @@ class ImportExportTest {
             expect(1, "export", file, "--from", plain);
         }
 
-        try (LocalRedis back = new LocalRedis(file.getParent())) {
+        try (LocalRedis back = new LocalRedis(program, file.getParent())) {
             assertThat(back.digest()).isEqualTo(source.digest());
             assertThat(back.call("PEXPIRETIME expiring")).isEqualTo(4102444800123L);
             assertThat(back.call("PEXPIRETIME list")).isEqualTo(4102444800456L);
@@ -167,7 +264,7 @@ class ImportExportTest {
     private static String describe(LocalRedis redis, String stream) {
         return SafeEncoder.encodeObject(redis.call("XINFO STREAM " + stream + " FULL COUNT 0"))
                 .toString()
-                .replaceAll("(seen-time|radix-tree-[a-z]+), [0-9]+", "$1");
+                .replaceAll("(seen-time|active-time|radix-tree-[a-z]+), -?[0-9]+", "$1");
     }
 
     @Test
@@ -289,8 +386,12 @@ class ImportExportTest {
         assertThat(output.toString()).contains("database 0, key \"a\" has other content");
     }
 
-    @Test
-    void changesAreFollowedUntilTheCutOver() throws IOException {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.app.LocalRedis#programs")
+    void changesAreFollowedUntilTheCutOver(String program) throws IOException {
+        useSource(program);
+        target.close();
+        target = new LocalRedis(program, directory.resolve("other target"));
         source.run(SMALL_KEYS);
         source.run("SELECT 3", "SET flushed 1", "SELECT 4", "SET swapped 1", "SELECT 0");
         Path signal = directory.resolve("cut-over");

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /// A `redis-server` on loopback, which loads the file `dump.rdb` of its directory and checks all of
@@ -22,8 +23,12 @@ final class LocalRedis implements AutoCloseable {
     private final Jedis client;
 
     LocalRedis(Path directory, String... settings) throws IOException {
+        this("redis-server", directory, settings);
+    }
+
+    LocalRedis(String program, Path directory, String... settings) throws IOException {
         this.directory = Files.createDirectories(directory);
-        List<String> command = new ArrayList<>(List.of("redis-server", "--save", ""));
+        List<String> command = new ArrayList<>(List.of(program, "--save", ""));
         command.addAll(List.of("--bind", "127.0.0.1", "--port", Integer.toString(port)));
         command.addAll(List.of("--enable-debug-command", "yes", "--sanitize-dump-payload", "yes"));
         command.addAll(List.of("--repl-diskless-sync-delay", "0"));
@@ -43,6 +48,21 @@ final class LocalRedis implements AutoCloseable {
             throw new AssertionError(Files.readString(log));
         }
         client = new Jedis("127.0.0.1", port, 60_000);
+    }
+
+    /// The `redis-server` of the path, and the programs in `QUORATE_TEST_SERVERS`.
+    static List<String> programs() {
+        return Stream.of(
+                        ("redis-server:" + System.getenv().getOrDefault("QUORATE_TEST_SERVERS", ""))
+                                .split(":", -1))
+                .filter(program -> !program.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /// Whether this version has a command.
+    boolean has(String command) {
+        return ((List<?>) call("COMMAND INFO " + command)).getFirst() != null;
     }
 
     int port() {

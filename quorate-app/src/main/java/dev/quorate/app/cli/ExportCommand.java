@@ -3,11 +3,13 @@ package dev.quorate.app.cli;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.redisdata.RedisEndpoint;
 import dev.quorate.app.redisdata.RedisExport;
+import dev.quorate.kv.rdb.ListpackLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Writes all keys to an RDB file for Redis 7.0 or later, and compares it with the"
                     + " cluster.",
-            "Keys are read one after another, so stop writes first. Exit code 3: keys differ.",
+            "Keys are read one after another, so stop writes first. Exit code 3: keys differ, or"
+                    + " need --listpacks.",
         })
 public final class ExportCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The RDB file, on this machine.")
@@ -36,6 +39,14 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Option(names = "--replace", description = "Replaces the file if it exists.")
     private boolean replaces;
+
+    @Option(
+            names = "--listpacks",
+            paramLabel = "LAYOUT",
+            description =
+                    "current for Redis 8.8 and Valkey 9.1, old for servers from before May 2026."
+                            + " Needed only if the export asks for it.")
+    private @Nullable ListpackLayout layout;
 
     @Mixin private SourceSecretOptions secrets = new SourceSecretOptions();
 
@@ -55,7 +66,8 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
         RedisEndpoint cluster = RedisEndpoint.parse(source, secrets.files());
-        boolean isEqual = new RedisExport(cluster, spec.commandLine().getOut()).toFile(file);
+        boolean isEqual =
+                new RedisExport(cluster, layout, spec.commandLine().getOut()).toFile(file);
         spec.commandLine().getOut().flush();
         return isEqual ? 0 : ImportCommand.PROBLEM_FOUND;
     }

@@ -5,8 +5,8 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbException;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbPayload;
+import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,7 +159,7 @@ final class ChangeCopier {
         }
         if (database < KeyFit.DATABASES) {
             target.prepare(database);
-            gone.removeIf(name -> name.length() > Limits.KEY_BYTES_MAX);
+            gone.removeIf(name -> KeyFit.nameProblem(database, name) != null);
             target.delete(database, List.copyOf(gone));
             var _ = target.write(fitting); // refused keys are missing in the comparison
             target.verify(fitting).forEach(different::add);
@@ -182,23 +182,16 @@ final class ChangeCopier {
             }
             long expiryMillis =
                     hasExpiryTimes || expiry == RdbKey.NEVER ? expiry : nowMillis + expiry;
-            try {
-                keys.add(
-                        new RdbKey(
-                                database,
-                                names.get(i),
-                                expiryMillis,
-                                RdbPayload.decode(Replies.bytes(dumps.get(i)), Long.MAX_VALUE)));
-            } catch (RdbException e) {
-                throw new CommandFailure(
-                        "The key \"%s\" of %s %s."
-                                .formatted(
-                                        KeyProblem.shown(names.get(i)),
-                                        redis.endpoint(),
-                                        e.getMessage()),
-                        e);
-            }
+            keys.add(new RdbKey(database, names.get(i), expiryMillis, decode(dumps.get(i))));
         }
         return keys;
+    }
+
+    private static RdbValue decode(Reply dump) {
+        try {
+            return RdbPayload.decode(Replies.bytes(dump), Long.MAX_VALUE);
+        } catch (RdbException e) {
+            return RdbValue.Unsupported.of(e);
+        }
     }
 }

@@ -26,11 +26,20 @@ final class KeyFit {
         if (key.database() >= DATABASES) {
             return "is in a database above " + (DATABASES - 1);
         }
-        if (key.name().length() > Limits.KEY_BYTES_MAX) {
-            return excess("a name", key.name().length(), "bytes", Limits.KEY_BYTES_MAX);
+        String ofName = nameProblem(key.database(), key.name());
+        if (ofName != null) {
+            return ofName;
         }
         if (key.value() instanceof RdbValue.Unsupported(String type)) {
             return "is a " + type;
+        }
+        if (key.value() instanceof RdbValue.Fields hash) {
+            for (RdbValue.Field field : hash.fields()) {
+                if (field.name().length() > Limits.KEY_BYTES_MAX) {
+                    return excess(
+                            "a field name", field.name().length(), "bytes", Limits.KEY_BYTES_MAX);
+                }
+            }
         }
         if (key.value() instanceof RdbValue.Entries stream) {
             for (RdbValue.Entry entry : stream.entries()) {
@@ -47,7 +56,7 @@ final class KeyFit {
             String reason =
                     reason(
                             command,
-                            hasMembers(key.value())
+                            hasMembers(key.value(), command)
                                     ? Limits.MEMBER_BYTES_MAX
                                     : Limits.VALUE_BYTES_MAX);
             if (reason != null) {
@@ -57,8 +66,22 @@ final class KeyFit {
         return null;
     }
 
-    private static boolean hasMembers(RdbValue value) {
-        return value instanceof RdbValue.Members || value instanceof RdbValue.Scores;
+    /// Why a database cannot have a key of this name; null if it can.
+    static @Nullable String nameProblem(int database, Bytes name) {
+        int bytesMax = Limits.KEY_BYTES_MAX - new Database(database).stored(Bytes.EMPTY).length();
+        if (name.length() > bytesMax) {
+            return excess("a name", name.length(), "bytes", bytesMax);
+        }
+        return database == 0 && !Database.of(name).isFirst()
+                ? "has a name that is reserved for databases 1 to 15"
+                : null;
+    }
+
+    /// The names of a stream's groups and consumers have the limit of members.
+    private static boolean hasMembers(RdbValue value, List<Bytes> command) {
+        return value instanceof RdbValue.Members
+                || value instanceof RdbValue.Scores
+                || command.getFirst().toUtf8().equals("xgroup");
     }
 
     /// Large elements have a command of their own.

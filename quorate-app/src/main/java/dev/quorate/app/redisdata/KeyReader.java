@@ -64,6 +64,9 @@ final class KeyReader {
         List<Reading> open = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             Bytes name = names.get(i);
+            if (expiries.get(i) instanceof Reply.AnyError) {
+                continue; // the server refuses this name
+            }
             long expiryMillis = Replies.number(expiries.get(i));
             PagedValue pages = PagedValue.of(types.get(i), name);
             if (expiryMillis == MISSING || types.get(i).equals("none")) {

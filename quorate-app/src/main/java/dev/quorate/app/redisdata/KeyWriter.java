@@ -33,7 +33,8 @@ final class KeyWriter {
         for (int i = 0; i < keys.size(); i++) {
             Reply.AnyError error = Replies.firstError(replies.get(i));
             if (error != null) {
-                client.call(database, "del", keys.get(i).name());
+                // fails, too, if the name is what the server refuses
+                var _ = KeyReader.each(client, database, "del", List.of(keys.get(i).name()));
                 refused.add(new KeyProblem(keys.get(i), "is refused: " + error.text()));
             }
         }

@@ -1,6 +1,7 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.kv.rdb.ListpackLayout;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.RdbWriter;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// One export: writes all keys of a cluster to an RDB file, and compares the file with the cluster.
 public final class RedisExport {
@@ -28,17 +30,22 @@ public final class RedisExport {
     private final RedisEndpoint source;
     private final PrintWriter out;
     private final Findings different = new Findings(Findings.SHOWN_MAX);
+    private final Findings ambiguous = new Findings(Findings.SHOWN_MAX);
+    private final @Nullable ListpackLayout layout;
     private long exportedCount;
 
     /// @param source the plain port of the cluster
-    public RedisExport(RedisEndpoint source, PrintWriter out) {
+    /// @param layout of the server that will load the file; null if it is unknown
+    public RedisExport(RedisEndpoint source, @Nullable ListpackLayout layout, PrintWriter out) {
+        this.layout = layout;
         this.source = source;
         this.out = out;
     }
 
     /// Writes the file, which only its owner may read. It gets its name when it is complete.
     ///
-    /// @return false if it differs from the cluster, as after writes during the export
+    /// @return false if it differs from the cluster, as after writes during the export, or if it
+    ///   depends on a layout that is unknown
     public boolean toFile(Path file) throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         if (!Files.isDirectory(directory)) {
@@ -64,7 +71,15 @@ public final class RedisExport {
             compare(clients, file);
         }
         different.print(out, "Different in the cluster now");
-        return different.count() == 0;
+        ambiguous.print(out, "Readable only by current servers");
+        if (ambiguous.count() > 0) {
+            out.println(
+                    "The file is right for Redis 8.8 and Valkey 9.1, but a server from before May"
+                        + " 2026 crashes when it reads these keys. Export again with --listpacks"
+                        + " old for such a server, or confirm with --listpacks current.");
+            out.flush();
+        }
+        return different.count() == 0 && ambiguous.count() == 0;
     }
 
     private void write(ParallelClients clients, Path partial, Path file) {
@@ -74,7 +89,9 @@ public final class RedisExport {
                 PhaseProgress progress = new PhaseProgress(out, "Writing", total)) {
             OutputStream bytes =
                     new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
-            RdbWriter writer = new RdbWriter(bytes);
+            RdbWriter writer =
+                    new RdbWriter(
+                            bytes, Objects.requireNonNullElse(layout, ListpackLayout.CURRENT));
             for (int database : sizes.keySet()) {
                 new NameBatches()
                         .forEach(
@@ -122,6 +139,9 @@ public final class RedisExport {
         if (key.value() instanceof RdbValue.Unsupported(String type)) {
             different.add(new KeyProblem(key, "is left out: it is a " + type));
             return;
+        }
+        if (layout == null && ListpackLayout.affects(key.value())) {
+            ambiguous.add(new KeyProblem(key, "has a field or value of 16,378 or 2,097,146 bytes"));
         }
         try {
             writer.write(key);

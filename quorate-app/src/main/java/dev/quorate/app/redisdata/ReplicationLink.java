@@ -69,6 +69,8 @@ final class ReplicationLink implements AutoCloseable {
     private void requestSnapshot() throws IOException {
         // without them Redis writes the snapshot to its disk, and cannot resume after a failover
         connection.call("replconf", "capa", "eof", "capa", "psync2");
+        // otherwise Valkey uses an older format, and fails at the first key that it lacks
+        connection.call("replconf", "version", "9.1.0");
         Reply reply = connection.call("psync", "?", -1);
         if (reply instanceof Reply.AnyError error) {
             throw new CommandFailure(

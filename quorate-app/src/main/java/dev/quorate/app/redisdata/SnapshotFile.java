@@ -4,13 +4,12 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.kv.rdb.RdbException;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbReader;
+import dev.quorate.kv.rdb.RdbVerifier;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,20 +51,23 @@ final class SnapshotFile implements AutoCloseable {
         return new SnapshotFile(FileChannel.open(file), file.toString());
     }
 
-    /// Passes all keys on, in batches of one database, and shows the progress.
+    /// Passes all keys on, in batches of one database, and shows the progress. Each is confirmed by
+    /// [RdbVerifier].
     ///
     /// @return the reader at its end, which has what the file contains besides keys
     /// @throws CommandFailure if the file is no intact RDB file
     RdbReader read(PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
         try (PhaseProgress progress = new PhaseProgress(out, phase, channel.size());
-                InputStream content = content()) {
+                InputStream content = content();
+                InputStream again = content()) {
             RdbReader reader = new RdbReader(content);
+            RdbVerifier verifier = new RdbVerifier(again);
             RdbKey key = reader.next();
             for (long count = 0; key != null; ) {
                 List<RdbKey> batch = new ArrayList<>();
                 int database = key.database();
                 for (long bytes = 0; key != null && key.database() == database; ) {
-                    batch.add(key);
+                    batch.add(verifier.verified(key, reader));
                     bytes += key.weightBytes();
                     key = reader.next();
                     if (batch.size() == BATCH_KEYS_MAX || bytes >= BATCH_BYTES) {
@@ -98,8 +100,7 @@ final class SnapshotFile implements AutoCloseable {
                 switch (cause) {
                     case RdbException e when e.reason() == RdbException.Reason.UNSUPPORTED ->
                             e.getMessage() + ". Give an RDB file, plain or in gzip; " + REMEDY;
-                    case RdbException e when e.reason() == RdbException.Reason.TOO_LARGE ->
-                            e.getMessage() + ". Give the command more: QUORATE_JAVA_OPTS=-Xmx8g";
+
                     case RdbException e -> e.getMessage() + ". Copy it again; " + REMEDY;
                     case EOFException _ -> "is truncated: its gzip data ends early";
                     case ZipException e -> "is damaged: " + e.getMessage() + " (gzip)";
@@ -108,16 +109,28 @@ final class SnapshotFile implements AutoCloseable {
         return new CommandFailure(name + " " + predicate + ".", cause);
     }
 
+    /// Reads the file at a position of its own, and leaves it open.
+    private final class FileView extends InputStream {
+        private long position;
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            int count = channel.position(position).read(ByteBuffer.wrap(target, offset, length));
+            position += Math.max(0, count);
+            return count;
+        }
+    }
+
     private InputStream content() throws IOException {
         ByteBuffer start = ByteBuffer.allocate(Short.BYTES);
         boolean isGzip = channel.read(start, 0) == Short.BYTES && start.getShort(0) == GZIP_MARK;
-        InputStream bytes =
-                new FilterInputStream(Channels.newInputStream(channel.position(0))) {
-                    @Override
-                    public void close() {
-                        // the channel is read again
-                    }
-                };
+        InputStream bytes = new FileView();
         return isGzip ? new GZIPInputStream(bytes, BUFFER_BYTES) : bytes;
     }
 

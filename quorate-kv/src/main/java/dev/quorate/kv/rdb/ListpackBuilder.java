@@ -13,13 +13,18 @@ import java.nio.ByteOrder;
 /// ```
 final class ListpackBuilder {
     private static final int HEADER_BYTES = 6;
-    private static final int COUNT_UNKNOWN = 0xffff;
+    static final int COUNT_UNKNOWN = 0xffff;
 
-    /// The sizes from which the size of an element takes one more byte.
-    private static final int[] SIZE_STEPS = {128, 16_383, 2_097_151, 268_435_455};
+    static final long LONG_STRING_HEADER_BYTES = 1 + Integer.BYTES;
+
+    private final ListpackLayout layout;
 
     private final ByteArrayOutputStream elements = new ByteArrayOutputStream();
     private int count;
+
+    ListpackBuilder(ListpackLayout layout) {
+        this.layout = layout;
+    }
 
     int count() {
         return count;
@@ -58,15 +63,7 @@ final class ListpackBuilder {
     }
 
     private void endElement(int start) {
-        int size = elements.size() - start;
-        int more = 0;
-        while (more < SIZE_STEPS.length && size >= SIZE_STEPS[more]) {
-            more++;
-        }
-        elements.write(size >>> (7 * more));
-        for (int i = more - 1; i >= 0; i--) {
-            elements.write(0x80 | (size >>> (7 * i)));
-        }
+        elements.writeBytes(layout.trailer(elements.size() - start));
         count++;
     }
 

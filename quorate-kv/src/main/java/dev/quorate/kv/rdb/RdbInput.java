@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The library's input, with a checksum and with bounds: it allocates memory for the bytes that
 /// arrive, and never for a length that the input only claims.
@@ -22,7 +23,8 @@ final class RdbInput extends RedisInputStream {
     private static final int STRING_BYTES_MAX = Integer.MAX_VALUE - 8;
 
     /// A string is copied while it grows.
-    private static final long HEAP_SHARE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final long HEAP_SHARE_BYTES =
+            Math.min(STRING_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4);
 
     /// Three bytes of LZF stand for at most 264.
     private static final int EXPANSION_MAX = 88;
@@ -35,6 +37,7 @@ final class RdbInput extends RedisInputStream {
     private final BaseRdbParser parser = new Parser();
     private long earlierChecksum;
     private long budgetBytes;
+    private @Nullable RdbException flaw;
 
     /// @param budgetBytes most bytes that all strings and elements may expand to
     RdbInput(InputStream source, long budgetBytes) {
@@ -70,6 +73,18 @@ final class RdbInput extends RedisInputStream {
         }
     }
 
+    /// Records a problem of the present value that does not hide where the value ends.
+    void flaw(RdbException found) {
+        flaw = flaw == null ? found : flaw;
+    }
+
+    /// Returns the first [#flaw] since the last call, or null.
+    @Nullable RdbException takeFlaw() {
+        RdbException taken = flaw;
+        flaw = null;
+        return taken;
+    }
+
     /// Number of bytes that were read.
     long position() {
         return total - (tail - head);
@@ -92,12 +107,12 @@ final class RdbInput extends RedisInputStream {
 
     @Override
     public ByteArray readBytes(long length) throws IOException {
-        if (length < 0 || length > STRING_BYTES_MAX) {
+        if (length < 0) {
             throw RdbException.damaged("impossible length before byte " + position());
         }
         if (length > HEAP_SHARE_BYTES) {
             skip(length, /* notify= */ false); // a damaged length usually leads to the end
-            throw exceedsHeap(length);
+            return omitted(length);
         }
         byte[] bytes = new byte[(int) Math.min(length, buf.length)];
         for (int done = 0; done < length; ) {
@@ -115,10 +130,14 @@ final class RdbInput extends RedisInputStream {
         return new ByteArray(bytes);
     }
 
-    private static RdbException exceedsHeap(long length) {
-        return new RdbException(
-                Reason.TOO_LARGE,
-                "is damaged, or has a string of " + length + " bytes, which needs a larger heap");
+    private ByteArray omitted(long length) {
+        flaw(
+                new RdbException(
+                        Reason.TOO_LARGE,
+                        "has a string of "
+                                + length
+                                + " bytes, which exceeds a quarter of the heap"));
+        return new ByteArray(0);
     }
 
     /// An unsigned number in the encoding of lengths.
@@ -165,40 +184,51 @@ final class RdbInput extends RedisInputStream {
         void unpack(RdbInput pack, List<Bytes> elements) throws IOException;
     }
 
-    /// Reads a string, and returns the elements in it.
+    /// Reads a string, and returns the elements in it. Invalid content is a [#flaw].
     List<Bytes> packed(Unpacking unpacking) throws IOException {
         RdbInput pack = new RdbInput(string().toByteArray(), budgetBytes);
         List<Bytes> elements = new ArrayList<>();
         try {
-            unpacking.unpack(pack, elements);
-        } catch (EOFException _) {
-            throw RdbException.damaged("incomplete elements before byte " + position());
-        }
-        if (!pack.isAtEnd()) {
-            throw RdbException.damaged("surplus bytes after elements before byte " + position());
+            boolean isComplete =
+                    pack.checked(() -> {
+                        unpacking.unpack(pack, elements);
+                        return pack.isAtEnd();
+                    });
+            if (!isComplete) {
+                throw RdbException.damaged("surplus bytes after elements");
+            }
+        } catch (RdbException e) {
+            if (e.reason() == Reason.TOO_LARGE) {
+                throw e;
+            }
+            flaw(RdbException.damaged("invalid packed elements before byte " + position()));
+            elements.clear();
         }
         budgetBytes = pack.budgetBytes;
         return elements;
     }
 
-    /// The count in the header ends at 65,535, so only the end mark is reliable.
+    /// Compares the header of a listpack or ziplist with what was read.
+    void requireHeader(long size, int count, int found) throws RdbException {
+        if (size != position() || (count != found && count != ListpackBuilder.COUNT_UNKNOWN)) {
+            throw RdbException.damaged("elements do not match their header");
+        }
+    }
+
     List<Bytes> listpack() throws IOException {
-        return packed((pack, elements) -> {
-            pack.readBytes(6);
-            while (!pack.takesEndMark()) {
-                elements.add(
-                        pack.charged(Bytes.wrap(BaseRdbParser.StringHelper.listPackEntry(pack))));
-            }
-        });
+        return packed(ListpackReader::unpack);
     }
 
     List<Bytes> ziplist() throws IOException {
         return packed((pack, elements) -> {
-            pack.readBytes(10);
+            long size = pack.readUInt(4);
+            pack.readBytes(4); // offset of the last element
+            int count = pack.read() | pack.read() << 8;
             while (!pack.takesEndMark()) {
                 elements.add(
                         pack.charged(Bytes.wrap(BaseRdbParser.StringHelper.zipListEntry(pack))));
             }
+            pack.requireHeader(size, count, elements.size());
         });
     }
 
@@ -234,7 +264,7 @@ final class RdbInput extends RedisInputStream {
         return first < 254 ? first : readInt(4);
     }
 
-    private boolean takesEndMark() throws IOException {
+    boolean takesEndMark() throws IOException {
         if (head >= tail) {
             fill();
         }
@@ -256,12 +286,12 @@ final class RdbInput extends RedisInputStream {
             long compressedLength = count();
             long length = count();
             ByteArray compressed = readBytes(compressedLength);
-            if (length > Math.min(STRING_BYTES_MAX, compressedLength * EXPANSION_MAX)) {
+            if (length > compressedLength * EXPANSION_MAX) {
                 throw RdbException.damaged("impossible length before byte " + position());
             }
             requireBudget(length);
-            if (length > HEAP_SHARE_BYTES) {
-                throw exceedsHeap(length);
+            if (Math.max(length, compressedLength) > HEAP_SHARE_BYTES) {
+                return omitted(length);
             }
             return Lzf.decode(compressed, length);
         }

@@ -27,7 +27,7 @@ public final class RdbPayload {
         return stored == CRC64.crc64(payload.toByteArray(), 0, length);
     }
 
-    /// The value in a payload.
+    /// The value in a payload, confirmed by [RdbVerifier].
     ///
     /// @param budgetBytes bounds the memory: most bytes of all decompressed strings, and once more
     ///   of the elements that are packed in them
@@ -38,9 +38,17 @@ public final class RdbPayload {
         }
         byte[] content = Arrays.copyOf(payload.toByteArray(), payload.length() - FOOTER_BYTES);
         try (RdbInput in = new RdbInput(content, budgetBytes)) {
-            RdbValue value = in.checked(() -> new RdbValueReader(in).read(in.read()));
+            int version = payload.asBuffer().order(ByteOrder.LITTLE_ENDIAN).getChar(content.length);
+            RdbValue value = in.checked(() -> read(in, version));
+            RdbException flaw = in.takeFlaw();
+            if (flaw != null) {
+                throw flaw;
+            }
             if (!in.isAtEnd()) {
                 throw RdbException.damaged("it continues after its value");
+            }
+            if (!RdbVerifier.confirms(content, version, value)) {
+                throw RdbVerifier.disagreement();
             }
             return value;
         } catch (RdbException e) {
@@ -48,5 +56,15 @@ public final class RdbPayload {
         } catch (IOException e) {
             throw new UncheckedIOException("reading from memory failed", e);
         }
+    }
+
+    private static RdbValue read(RdbInput in, int version) throws IOException {
+        RdbValueReader values = new RdbValueReader(in, version);
+        int type = in.read();
+        if (type == RdbValueReader.KEY_METADATA) {
+            values.skipKeyMetadata();
+            type = in.read();
+        }
+        return values.read(type);
     }
 }

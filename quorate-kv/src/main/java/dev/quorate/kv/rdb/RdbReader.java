@@ -3,14 +3,18 @@ package dev.quorate.kv.rdb;
 import com.moilioncircle.redis.replicator.Constants;
 import dev.quorate.kv.rdb.RdbException.Reason;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the keys of an RDB file one after another, and verifies its checksum at the end. Holds one
@@ -19,11 +23,15 @@ public final class RdbReader {
     private static final int HEADER_BYTES = 9;
     private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
 
+    private static final int EARLY_FUNCTION = 246;
+
     private final RdbInput in;
     private final RdbValueReader values;
     private final int version;
     private final List<String> functionLibraries = new ArrayList<>();
-    private final List<String> modules = new ArrayList<>();
+    private final Set<String> modules = new LinkedHashSet<>();
+    private final BitSet arrivingSlots = new BitSet();
+    private long keyStart;
     private int database;
     private int streamDatabase;
     private boolean isAofBase;
@@ -39,7 +47,7 @@ public final class RdbReader {
                 new RdbInput(
                         new SequenceInputStream(new ByteArrayInputStream(header), source),
                         Long.MAX_VALUE);
-        this.values = new RdbValueReader(in);
+        this.values = new RdbValueReader(in, version);
         in.readBytes(HEADER_BYTES); // the checksum covers it
     }
 
@@ -57,7 +65,8 @@ public final class RdbReader {
         throw new RdbException(Reason.UNSUPPORTED, "is not an RDB file");
     }
 
-    /// The next key; null after the last one, if the whole file is intact.
+    /// The next key; null after the last one, if the whole file is intact. An invalid value whose
+    /// end is known is [RdbValue.Unsupported].
     ///
     /// @throws RdbException if the file is truncated or damaged
     public @Nullable RdbKey next() throws IOException {
@@ -66,6 +75,7 @@ public final class RdbReader {
 
     private Optional<RdbKey> readKey() throws IOException {
         long expiryMillis = RdbKey.NEVER;
+        keyStart = in.position();
         while (true) {
             int code = in.read();
             switch (code) {
@@ -82,6 +92,15 @@ public final class RdbReader {
                 case Constants.RDB_OPCODE_MODULE_AUX -> modules.add(values.skipModuleData());
                 case Constants.RDB_OPCODE_FUNCTION2 ->
                         functionLibraries.add(in.string().toUtf8().lines().findFirst().orElse(""));
+                case EARLY_FUNCTION -> readEarlyFunction();
+                case RdbValueReader.KEY_METADATA -> {
+                    if (version >= RdbValueReader.FIRST_VALKEY_VERSION) {
+                        readSlotImport(); // Valkey's use of this code
+                    } else {
+                        values.skipKeyMetadata();
+                        modules.add("metadata of keys");
+                    }
+                }
                 // hints for eviction and for the size of tables
                 case Constants.RDB_OPCODE_FREQ -> in.readBytes(1);
                 case Constants.RDB_OPCODE_IDLE -> skipNumbers(1);
@@ -89,13 +108,56 @@ public final class RdbReader {
                 case Constants.RDB_OPCODE_SLOT_INFO -> skipNumbers(3);
                 default -> {
                     Bytes name = in.string();
-                    RdbValue value = values.read(code);
+                    RdbValue value = readValue(code, name);
                     if (!isEmpty(value)) {
                         return Optional.of(new RdbKey(database, name, expiryMillis, value));
                     }
                     expiryMillis = RdbKey.NEVER;
                 }
             }
+            if (expiryMillis == RdbKey.NEVER) {
+                keyStart = in.position();
+            }
+        }
+    }
+
+    /// The position of the last key that was returned, or of its expiry.
+    long keyStart() {
+        return keyStart;
+    }
+
+    /// The position after that key.
+    long keyEnd() {
+        return in.position();
+    }
+
+    private RdbValue readValue(int type, Bytes name) throws IOException {
+        RdbValue value = values.read(type);
+        RdbException flaw = in.takeFlaw();
+        if (flaw != null) {
+            return RdbValue.Unsupported.of(flaw);
+        }
+        return !arrivingSlots.isEmpty() && arrivingSlots.get(KeySlot.of(name.toByteArray()))
+                ? new RdbValue.Unsupported("copy from an unfinished slot migration")
+                : value;
+    }
+
+    /// The format of the release candidates of Redis 7.0.
+    private void readEarlyFunction() throws IOException {
+        functionLibraries.add(in.string().toUtf8());
+        in.string(); // engine
+        if (in.number() != 0) {
+            in.string(); // description
+        }
+        in.string();
+    }
+
+    private void readSlotImport() throws IOException {
+        in.string(); // name of the job
+        for (long left = in.count(); left > 0; left--) {
+            arrivingSlots.set(
+                    Math.clamp(in.count(), 0, KeySlot.COUNT),
+                    Math.clamp(in.count(), 0, KeySlot.COUNT) + 1);
         }
     }
 
@@ -149,7 +211,7 @@ public final class RdbReader {
 
     /// The module types whose data outside of keys was passed so far.
     public List<String> modules() {
-        return modules.stream().distinct().toList();
+        return List.copyOf(modules);
     }
 
     /// The database of the replicated commands that follow this snapshot, until their first

@@ -29,8 +29,10 @@ final class RdbStreamWriter {
     private static final int NODE_BYTES = 4096;
 
     private final RdbOutput out;
+    private final ListpackLayout layout;
 
-    RdbStreamWriter(RdbOutput out) {
+    RdbStreamWriter(RdbOutput out, ListpackLayout layout) {
+        this.layout = layout;
         this.out = out;
     }
 
@@ -68,10 +70,10 @@ final class RdbStreamWriter {
         return nodes;
     }
 
-    private static Bytes pack(List<Entry> node) {
+    private Bytes pack(List<Entry> node) {
         EntryId first = node.getFirst().id();
         List<Bytes> commonNames = everyOther(node.getFirst(), 0);
-        ListpackBuilder pack = new ListpackBuilder();
+        ListpackBuilder pack = new ListpackBuilder(layout);
         pack.add(node.size());
         pack.add(0);
         pack.add(commonNames.size());

@@ -68,7 +68,12 @@ public sealed interface RdbValue {
     /// A value that the store cannot hold.
     ///
     /// @param type its description, such as "hash with field expiry"
-    record Unsupported(String type) implements RdbValue {}
+    record Unsupported(String type) implements RdbValue {
+        /// A value that cannot be read.
+        public static Unsupported of(RdbException cause) {
+            return new Unsupported("value that " + cause.getMessage());
+        }
+    }
 
     /// A field of a hash.
     record Field(Bytes name, Bytes value) {}

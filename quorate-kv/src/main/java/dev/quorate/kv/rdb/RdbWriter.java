@@ -13,10 +13,12 @@ import java.util.List;
 /// Redis chooses compact ones while it loads.
 public final class RdbWriter {
     private final RdbOutput out;
+    private final ListpackLayout layout;
     private int database = -1;
 
     /// Writes the header. The caller buffers and closes the target.
-    public RdbWriter(OutputStream target) throws IOException {
+    public RdbWriter(OutputStream target, ListpackLayout layout) throws IOException {
+        this.layout = layout;
         this.out = new RdbOutput(target);
         out.raw("REDIS0010".getBytes(StandardCharsets.US_ASCII));
     }
@@ -60,7 +62,7 @@ public final class RdbWriter {
             }
             case RdbValue.Entries stream -> {
                 start(Constants.RDB_TYPE_STREAM_LISTPACKS_2, key);
-                new RdbStreamWriter(out).write(stream);
+                new RdbStreamWriter(out, layout).write(stream);
             }
             case RdbValue.Unsupported(String type) ->
                     throw new IllegalArgumentException("cannot write a " + type);

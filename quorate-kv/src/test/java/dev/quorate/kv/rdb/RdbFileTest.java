@@ -9,8 +9,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Whole RDB files.
 class RdbFileTest {
@@ -34,7 +37,7 @@ class RdbFileTest {
 
     private static byte[] write(List<RdbKey> keys) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        RdbWriter writer = new RdbWriter(file);
+        RdbWriter writer = new RdbWriter(file, ListpackLayout.CURRENT);
         for (RdbKey key : keys) {
             writer.write(key);
         }
@@ -44,9 +47,10 @@ class RdbFileTest {
 
     private static List<RdbKey> read(byte[] file) throws IOException {
         RdbReader reader = new RdbReader(new ByteArrayInputStream(file));
+        RdbVerifier verifier = new RdbVerifier(new ByteArrayInputStream(file));
         List<RdbKey> keys = new ArrayList<>();
         for (RdbKey key = reader.next(); key != null; key = reader.next()) {
-            keys.add(key);
+            keys.add(verifier.verified(key, reader));
         }
         return keys;
     }
@@ -102,5 +106,61 @@ class RdbFileTest {
         assertThat(read(file.toByteArray()))
                 .containsExactly(
                         new RdbKey(1, Bytes.utf8("k"), 2_000, new RdbValue.Text(Bytes.utf8("v"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "VALKEY080, 16 016b 01 0161 0131 0100000000000000, hash with field expiry",
+        "VALKEY080, f3 016a 01 5dcd 5dcd 00 016b 0131, unfinished slot migration",
+        "REDIS0014, 1c 016b 02 01 00 00 03 0178 01 01 0100000000000000, array",
+        "REDIS0009, 0f 016b 00 02 0501 00, inconsistent stream",
+        "REDIS0011, 14 016b 0c 0c000000 0300 816102 0101 ff, invalid packed elements",
+        "REDIS0010, 10 016b 0a 0a000000 0100 816102 ff, incomplete elements",
+        "REDIS0010, f6 0166 034c5541 01 0164 0163 05 016b 01 0161 000000000000f87f, no number",
+    })
+    void anUnfitKeyIsNamedAndTheNextIsRead(String header, String digits, String reason)
+            throws IOException {
+        String start = HexFormat.of().formatHex(Bytes.utf8(header).toByteArray());
+        List<RdbKey> keys =
+                read(
+                        RedisPayloads.hex(start + digits + "00 0161 0176 ff 0000000000000000")
+                                .toByteArray());
+        assertThat(keys).map(key -> key.name().toUtf8()).containsExactly("k", "a");
+        assertThat(keys.getFirst().value().type()).contains(reason);
+        assertThat(keys.getLast().value()).isEqualTo(new RdbValue.Text(Bytes.utf8("v")));
+    }
+
+    /// A reader of changed bytes stands for a reader with a fault.
+    @Test
+    void theVerifierRefusesEveryMisreadKey() throws IOException {
+        int misread = 0;
+        for (RdbKey key : keys()) {
+            byte[] file = write(List.of(key));
+            // between the number of the database and the end mark
+            for (int i = 11; i < file.length - 9; i++) {
+                byte[] changed = file.clone();
+                changed[i] ^= 1;
+                RdbReader reader = new RdbReader(new ByteArrayInputStream(changed));
+                RdbKey read;
+                try {
+                    read = reader.next();
+                } catch (RdbException _) {
+                    continue;
+                }
+                if (read != null
+                        && !read.equals(key)
+                        && !(read.value() instanceof RdbValue.Unsupported)) {
+                    misread++;
+                    assertThat(
+                                    new RdbVerifier(new ByteArrayInputStream(file))
+                                            .verified(read, reader)
+                                            .value()
+                                            .type())
+                            .as("byte %d of %s", i, key)
+                            .contains("two decoders");
+                }
+            }
+        }
+        assertThat(misread).isGreaterThan(200);
     }
 }

@@ -28,6 +28,14 @@ class RdbPayloadTest {
     @ParameterizedTest
     @CsvSource({
         "00 c0 fb, set k -5",
+        "f3 01 6b6d6574 02 05 05 0161 00 00 0176, set k v",
+        "16 01 00 0161 0131, hset k a 1",
+        "17 0e 0e000000 0300 816102 0101 0001 ff, hset k a 1",
+        "1a 00 00 0501 0000 0000 01 00 4064 4064 01 0170 01 0169 0501 01 00, xadd k maxlen 0 0-1 "
+                + " ;xsetid k 5-1 entriesadded 1 maxdeletedid 0-0",
+        "1b 00 00 0501 0000 0000 01 01 0167 0501 01 00 00 00 4064 4064 00 00 00, xadd k maxlen 0"
+            + " 0-1  ;xgroup create k g 5-1 entriesread 1;xsetid k 5-1 entriesadded 1 maxdeletedid"
+            + " 0-0",
         "01 02 0161 c001, rpush k a 1",
         "02 01 0161, sadd k a",
         "03 02 0161 03312e35 0162 ff, zadd k 1.5 a -inf b",
@@ -41,8 +49,8 @@ class RdbPayloadTest {
         "14 0c 0c000000 ffff 816102 0101 ff, sadd k a 1",
         "18 0000000000000000 01 00 0161 0131, hset k a 1",
         "19 0000000000000000 0e 0e000000 0300 816102 0101 0001 ff, hset k a 1",
-        "0f 00 00 0501 01 0167 0501 00 00, xadd k maxlen 0 0-1  ;xgroup create k g 5-1;"
-                + "xsetid k 5-1 entriesadded 0 maxdeletedid 0-0",
+        "0f 00 00 0501 01 0167 0501 00 00, xadd k maxlen 0 0-1  ;xgroup create k g 5-1 entriesread"
+                + " 0;xsetid k 5-1 entriesadded 0 maxdeletedid 0-0",
         "15 00 00 0501 0000 0401 07 01 0167 0501 07 00 01 0163 0100000000000000 0200000000000000"
                 + " 00, xadd k maxlen 0 0-1  ;xgroup create k g 5-1 entriesread 7;"
                 + "xgroup createconsumer k g c;xsetid k 5-1 entriesadded 7 maxdeletedid 4-1",
@@ -80,6 +88,13 @@ class RdbPayloadTest {
         "05 01 0161 000000000000f87f, DAMAGED",
         "00 0161 00, DAMAGED",
         "63 00, UNSUPPORTED",
+        // a wrong count, size and trailer
+        "14 0c 0c000000 0300 816102 0101 ff, DAMAGED",
+        "14 0c 0d000000 0200 816102 0101 ff, DAMAGED",
+        "14 0c 0c000000 0200 816103 0101 ff, DAMAGED",
+        // only the second decoder reads the lengths of previous elements, and ends of LZF
+        "0a 10 10000000 0d000000 0200 000161 02f2 ff, DAMAGED",
+        "00 c3 02 05 0061, DAMAGED",
     })
     void invalidValuesAreRefused(String digits, Reason reason) {
         assertThatThrownBy(() -> RdbPayload.decode(sealed(digits), BUDGET_BYTES))
@@ -129,5 +144,37 @@ class RdbPayloadTest {
                 .containsExactly(1_002, 1_002, 3);
         assertThat(ValueCommands.creating(key, new RdbValue.Items(List.of(large, large, key))))
                 .containsExactly(words("rpush", key, large), words("rpush", key, large, key));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16378, 7fff", "16378, 00ffff", "2097146, 7fffff", "2097146, 00ffffff"})
+    void bothFormsOfATrailerAreRead(int length, String trailer) throws RdbException {
+        int size = 6 + 5 + length + trailer.length() / 2 + 3 + 1;
+        Bytes payload =
+                sealed(
+                        "12 01 02 80%08x %08x 0200 f0%08x %s %s 816202 ff"
+                                .formatted(
+                                        size,
+                                        Integer.reverseBytes(size),
+                                        Integer.reverseBytes(length),
+                                        "78".repeat(length),
+                                        trailer));
+        assertThat(RdbPayload.decode(payload, Long.MAX_VALUE))
+                .isEqualTo(new RdbValue.Items(words("x".repeat(length), "b")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127, 7f, 7f",
+        "128, 0180, 0180",
+        "16382, 7ffe, 7ffe",
+        "16383, 7fff, 00ffff",
+        "16384, 018080, 018080",
+        "2097151, 7fffff, 00ffffff"
+    })
+    void trailersAreWrittenInTheirLayout(int size, String current, String old) {
+        assertThat(HexFormat.of().formatHex(ListpackLayout.CURRENT.trailer(size)))
+                .isEqualTo(current);
+        assertThat(HexFormat.of().formatHex(ListpackLayout.OLD.trailer(size))).isEqualTo(old);
     }
 }

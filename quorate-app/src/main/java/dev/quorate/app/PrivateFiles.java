@@ -5,18 +5,20 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps other users of the machine from a node's data and secrets. Rights of the group stay: an
 /// operator or a container platform has given them on purpose.
-final class PrivateFiles {
+public final class PrivateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
     private static final Set<PosixFilePermission> OTHERS =
             Set.of(
@@ -38,9 +40,11 @@ final class PrivateFiles {
             return;
         }
         Path home = node.root().toRealPath();
+        String password = config.text(SettingKey.REDIS_PASSWORD_FILE);
         for (String name :
                 List.of(
                         "admin.token",
+                        password,
                         config.text(SettingKey.TRACING_HEADERS_FILE),
                         config.doors().redisTls().key(),
                         config.doors().adminTls().key())) {
@@ -49,13 +53,12 @@ final class PrivateFiles {
                 if (secret.startsWith(home)) {
                     restrict(secret);
                 }
-                if (Files.getPosixFilePermissions(secret)
-                        .contains(PosixFilePermission.OTHERS_READ)) {
-                    String problem =
-                            secret
-                                    + " may be read by others: replace it, or run chmod 600 on the"
-                                    + " file";
-                    if (!Files.exists(node.catalog()) || !Files.exists(node.journal())) {
+                String problem = problem(secret);
+                if (problem != null) {
+                    boolean isFirstStart =
+                            !Files.exists(node.catalog()) || !Files.exists(node.journal());
+                    // released configurations have such a password file, also for new nodes
+                    if (isFirstStart && !name.equals(password)) {
                         throw new CommandFailure(problem + ".");
                     }
                     LOG.warn("{}", problem);
@@ -63,6 +66,26 @@ final class PrivateFiles {
             }
         }
         restrict(home);
+    }
+
+    /// Prints a warning if other users may read a secret that was given to a command.
+    public static void warnIfShared(@Nullable Path secret, PrintWriter err) throws IOException {
+        String problem = secret == null ? null : problem(secret);
+        if (problem != null) {
+            err.println("Warning: " + problem + ".");
+            err.flush();
+        }
+    }
+
+    private static @Nullable String problem(Path secret) throws IOException {
+        boolean isShared =
+                Files.isRegularFile(secret)
+                        && secret.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        && Files.getPosixFilePermissions(secret)
+                                .contains(PosixFilePermission.OTHERS_READ);
+        return isShared
+                ? secret + " may be read by others: replace it, or run chmod 600 on the file"
+                : null;
     }
 
     private static void restrict(Path path) {

@@ -10,6 +10,8 @@ import dev.quorate.node.Founders;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -132,5 +134,28 @@ class RunningNodeTest {
             assertThat(Files.getPosixFilePermissions(path))
                     .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
         }
+    }
+
+    @Test
+    void aPasswordFileIsProtectedOrReportedButStopsNoStart() throws IOException {
+        Path home = directory.resolve("node-1");
+        Founders.prepare(
+                new Founders.Plan(
+                        List.of(new Founders.Founder(home, "127.0.0.1:7101", "", "", Map.of())),
+                        1,
+                        1,
+                        directory.resolve("ca")));
+        StringWriter warnings = new StringWriter();
+        for (Path file : List.of(home.resolve("inside"), directory.resolve("outside"))) {
+            Files.setPosixFilePermissions(
+                    Files.createFile(file), PosixFilePermissions.fromString("rw-r--r--"));
+            PrivateFiles.protect(
+                    QuorateConfig.load(
+                            home, Map.of(), Map.of("redis.password-file", file.toString())));
+            PrivateFiles.warnIfShared(file, new PrintWriter(warnings));
+        }
+        assertThat(warnings.toString())
+                .contains("outside may be read by others")
+                .doesNotContain("inside");
     }
 }

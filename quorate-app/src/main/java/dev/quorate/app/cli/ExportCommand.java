@@ -65,7 +65,8 @@ public final class ExportCommand implements Callable<Integer> {
                 throw new CommandFailure(file + " exists: give another name, or --replace.");
             }
         }
-        RedisEndpoint cluster = RedisEndpoint.parse(source, secrets.files());
+        RedisEndpoint cluster =
+                RedisEndpoint.parse(source, secrets.files(spec.commandLine().getErr()));
         boolean isEqual =
                 new RedisExport(cluster, layout, spec.commandLine().getOut()).toFile(file);
         spec.commandLine().getOut().flush();

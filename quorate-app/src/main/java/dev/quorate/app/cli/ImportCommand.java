@@ -102,7 +102,9 @@ public final class ImportCommand implements Callable<Integer> {
                         new RedisImport.Options(
                                 target == null
                                         ? null
-                                        : RedisEndpoint.parse(target, targetSecrets.files()),
+                                        : RedisEndpoint.parse(
+                                                target,
+                                                targetSecrets.files(spec.commandLine().getErr())),
                                 isDryRun,
                                 replaces,
                                 skipsUnfit),
@@ -113,7 +115,8 @@ public final class ImportCommand implements Callable<Integer> {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailure(directory + " is not a directory: give one with --temp-dir.");
         }
-        RedisEndpoint redis = RedisEndpoint.parse(source, sourceSecrets.files());
+        RedisEndpoint redis =
+                RedisEndpoint.parse(source, sourceSecrets.files(spec.commandLine().getErr()));
         return run.fromServer(redis, directory, cutOver) ? 0 : PROBLEM_FOUND;
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.app.PrivateFiles;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.cluster.EngineKind;
@@ -168,6 +169,7 @@ public final class JoinCommand implements Callable<Integer> {
     private JoinToken token() throws IOException {
         String text = token;
         if (text == null && tokenFile != null) {
+            PrivateFiles.warnIfShared(Path.of(tokenFile), spec.commandLine().getErr());
             byte[] file =
                     tokenFile.equals("-")
                             ? System.in.readNBytes(TOKEN_BYTES_MAX)

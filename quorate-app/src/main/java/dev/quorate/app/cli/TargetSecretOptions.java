@@ -1,6 +1,9 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.app.PrivateFiles;
 import dev.quorate.app.redisdata.RedisEndpoint;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -31,7 +34,9 @@ final class TargetSecretOptions {
             description = "Private key of --to-cert (PEM, PKCS #8).")
     private @Nullable Path key;
 
-    RedisEndpoint.Secrets files() {
+    RedisEndpoint.Secrets files(PrintWriter err) throws IOException {
+        PrivateFiles.warnIfShared(password, err);
+        PrivateFiles.warnIfShared(key, err);
         return new RedisEndpoint.Secrets(password, authority, certificate, key);
     }
 }

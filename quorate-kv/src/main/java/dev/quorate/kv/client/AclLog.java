@@ -77,7 +77,10 @@ public final class AclLog {
     ///
     /// @param user the name that the client has, or wants to have
     synchronized void add(RefusedException.Denial denial, String user, ClientSession client) {
-        String context = client.transaction().isOpen() ? "multi" : "toplevel";
+        String context =
+                client.transaction().isOpen() || client.command().equals("exec")
+                        ? "multi"
+                        : "toplevel";
         String name = user.substring(0, Math.min(NAME_LENGTH_MAX, user.length()));
         long nowMillis = clock.millis();
         long id = next;

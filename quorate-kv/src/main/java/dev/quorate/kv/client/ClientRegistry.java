@@ -21,6 +21,7 @@ public final class ClientRegistry {
     private final SlowLog slowLog;
     private final PubSub pubSub;
     private final Users users;
+    private final UserBroadcast broadcast;
     private final ScriptCache scripts = new ScriptCache();
     private final NodeScripts nodeScripts;
     private final AtomicLong lastId = new AtomicLong();
@@ -42,6 +43,13 @@ public final class ClientRegistry {
         this.connectionsMax = connectionsLimit;
         this.idle = options.idle();
         this.slowLog = new SlowLog(options.slowThreshold(), options.slowLogLength());
+        this.broadcast =
+                new UserBroadcast(
+                        cluster,
+                        () -> {
+                            cluster.scheduler().join(users.confirm());
+                            disconnectUsers();
+                        });
     }
 
     /// Counters since the start.
@@ -76,8 +84,8 @@ public final class ClientRegistry {
     }
 
     /// Keeps the users confirmed, so that connected clients need not wait for that. If that has
-    /// failed for too long, disconnects the subscribers: they receive data without requests. To be
-    /// called regularly; does not block.
+    /// failed for too long, disconnects the subscribers and ends waiting commands: they receive
+    /// data without further requests. To be called regularly; does not block.
     public void confirmUsers() {
         if (users.areDefined() && !connected.isEmpty()) {
             var _ =
@@ -85,6 +93,10 @@ public final class ClientRegistry {
                             .thenAccept(isCurrent -> {
                                 if (!isCurrent && !users.isRecent()) {
                                     disconnectSubscribers();
+                                    connected
+                                            .keySet()
+                                            .forEach(session ->
+                                                    session.unblock(users.unconfirmed()));
                                 }
                             });
         }
@@ -100,11 +112,18 @@ public final class ClientRegistry {
                         }));
     }
 
+    /// Blocks until this node, and the others that it reaches, enforce a change of users.
+    public void enforceUsers() {
+        disconnectUsers();
+        broadcast.await();
+    }
+
     private void disconnectUsers() {
         connected.keySet().forEach(this::checkRights);
     }
 
-    /// Disconnects a client whose user was deleted, or may not receive all of its messages now.
+    /// Disconnects a client whose user was deleted or disabled, or may not receive all of its
+    /// messages now. Ends a waiting command that has lost a right.
     public void checkRights(ClientSession session) {
         AccessRules rules = users.find(session.user());
         boolean mayStay =
@@ -115,6 +134,7 @@ public final class ClientRegistry {
         if (!mayStay && channel != null) {
             var _ = channel.close();
         }
+        session.unblockIfRevoked();
     }
 
     public Users users() {

@@ -38,6 +38,9 @@ public final class ClientSession {
     private volatile Database database = Database.FIRST;
     private volatile @Nullable Predicate<Reply> blocked;
     private UnaryOperator<Reply> replyMapping = UnaryOperator.identity();
+    private @Nullable Permit permit;
+    private volatile boolean outlastsDisabling = true;
+    private volatile @Nullable Permit blockedPermit;
     private boolean readOnly;
     private boolean repliesOff;
     private boolean skipsNext;
@@ -70,6 +73,28 @@ public final class ClientSession {
     public void admit() {
         restored = users.restored();
         user = users.initial();
+        outlastsDisabling = false;
+    }
+
+    /// Sets whether the client itself disables its user. Then it stays logged in, and can undo
+    /// that.
+    public void disablesItself(boolean does) {
+        outlastsDisabling = does;
+    }
+
+    /// Whether the login has ended because its user is disabled. Before [#admit] there is none.
+    boolean isDisabled(AccessRules rules) {
+        return !rules.isEnabled() && !outlastsDisabling;
+    }
+
+    /// The rights that the present request needs; null for none.
+    public @Nullable Permit permit() {
+        return permit;
+    }
+
+    /// Sets them; null for a request that is not checked again.
+    public void permit(@Nullable Permit needed) {
+        permit = needed;
     }
 
     /// Whether the login is still valid. One from before a restore is not, if the restored user
@@ -78,7 +103,7 @@ public final class ClientSession {
         if (rules.isEnabled() && rules.hasNoPassword()) {
             restored = users.restored();
         }
-        return restored.equals(users.restored());
+        return restored.equals(users.restored()) && !isDisabled(rules);
     }
 
     /// Subscriptions of the client.
@@ -92,8 +117,9 @@ public final class ClientSession {
         return protocol == Protocol.RESP2 && subscriber.subscriptions() > 0;
     }
 
-    /// The present request gets no answer.
+    /// The present request gets no answer, and so cannot be refused later.
     public void silence() {
+        permit = null;
         silent = true;
     }
 
@@ -138,8 +164,19 @@ public final class ClientSession {
 
     /// Sets what ends the command that waits for data, and returns whether it still waited; null
     /// once it has ended. May be called by any thread.
-    public void blocked(@Nullable Predicate<Reply> ending) {
+    public void blocked(@Nullable Predicate<Reply> ending, @Nullable Permit needed) {
+        blockedPermit = needed;
         blocked = ending;
+    }
+
+    /// Ends a command that waits for data if it has lost a right. May be called by any thread.
+    void unblockIfRevoked() {
+        Predicate<Reply> ending = blocked;
+        Permit needed = blockedPermit;
+        Reply refusal = needed == null ? null : needed.refusal();
+        if (ending != null && refusal != null) {
+            var _ = ending.test(refusal);
+        }
     }
 
     /// Whether a command waits for data. May be called by any thread.
@@ -156,6 +193,7 @@ public final class ClientSession {
 
     /// The next request begins.
     public void begin() {
+        permit = null;
         command = "";
         replyMapping = UnaryOperator.identity();
         silent = repliesOff || skipsNext;
@@ -382,6 +420,7 @@ public final class ClientSession {
         users.logIn(wanted, password, this);
         restored = seen;
         user = wanted;
+        outlastsDisabling = false;
     }
 
     public static RefusedException unknownSubcommand(String command, Bytes name) {

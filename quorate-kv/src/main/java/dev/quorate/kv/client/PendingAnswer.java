@@ -2,6 +2,7 @@ package dev.quorate.kv.client;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.resp.Protocol;
+import dev.quorate.kv.route.Plan;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.types.Bytes;
@@ -23,6 +24,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     private final String command;
     private final UnaryOperator<Reply> mapping;
     private final boolean silent;
+    private final @Nullable Permit permit;
     private final long requestBytes;
     private final Scheduler scheduler;
     private final long sinceNanos;
@@ -53,6 +55,9 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         this.command = session.command();
         this.mapping = session.takeReplyMapping();
         this.silent = session.isSilent();
+        this.permit = session.permit();
+        session.permit(null); // an idle connection keeps no request
+
         this.requestBytes = requestBytes;
         this.heldBytes = heldBytes;
     }
@@ -69,6 +74,16 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     /// Whether the client does not want the answer.
     public boolean isSilent() {
         return silent;
+    }
+
+    /// See [Permit#refusal].
+    public @Nullable Reply revoked() {
+        return permit == null ? null : permit.refusal();
+    }
+
+    /// See [Permit#current].
+    public Plan.OnShard withCurrentRights(Plan.OnShard plan) {
+        return permit == null ? plan : permit.current(plan);
     }
 
     /// Total size of the request's arguments.

@@ -1,5 +1,6 @@
 package dev.quorate.kv.client;
 
+import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandSpec;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class Users {
     private volatile Map<String, AccessRules> users = Map.of();
     private volatile Map<String, String> stored = Map.of();
     private volatile String restored = "";
+    private final AtomicLong revision = new AtomicLong();
 
     /// @param password of the user `default` while that is not stored; empty for none
     /// @param changed called after each change
@@ -70,6 +73,7 @@ public final class Users {
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
             users = loaded;
             stored = Map.copyOf(texts);
+            revision.incrementAndGet();
         }
         restored = restore;
     }
@@ -94,11 +98,6 @@ public final class Users {
         return !areDefined() || store.isRecent();
     }
 
-    /// See [UserStore#lostQuorum].
-    public String lostQuorum() {
-        return store.lostQuorum();
-    }
-
     /// See [UserStore#restored].
     String restored() {
         return restored;
@@ -115,6 +114,24 @@ public final class Users {
             LOG.error("Redis user {} cannot log in: {}", name, e.getMessage());
             return AccessRules.NOTHING;
         }
+    }
+
+    /// A number that grows after each change of a user.
+    long revision() {
+        return revision.get();
+    }
+
+    static RefusedException notLoggedIn() {
+        return RefusedException.because("NOAUTH Authentication required.");
+    }
+
+    /// The reply to a request for which [#confirm] has failed.
+    public Reply unconfirmed() {
+        String quorum = store.lostQuorum();
+        return new Reply.Failure(
+                "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does not"
+                        + " reply; try another node"
+                        + (quorum.isEmpty() ? "" : "; " + quorum));
     }
 
     /// All users by name.
@@ -149,13 +166,30 @@ public final class Users {
         }
     }
 
-    /// Checks that a client may execute a command.
+    /// Checks that a client may execute a command, and adds that to the [Permit] of its request.
     ///
     /// @throws RefusedException if not
     public void check(ClientSession client, CommandSpec spec, List<Bytes> request)
             throws RefusedException {
+        Permit earlier = client.permit();
+        long seen = earlier == null ? revision() : earlier.revision();
         try {
             check(client.user(), spec, request);
+            if (!spec.has(CommandFlag.NO_AUTH)) {
+                AccessRules rules = users.get(client.user());
+                if (rules == null || client.isDisabled(rules)) {
+                    throw notLoggedIn();
+                }
+                client.permit(
+                        new Permit(
+                                this,
+                                seen,
+                                client.user(),
+                                rules.isEnabled(),
+                                spec,
+                                request,
+                                earlier));
+            }
         } catch (RefusedException refused) {
             if (refused.denial() != null) {
                 log.add(refused.denial(), client.user(), client);
@@ -173,7 +207,7 @@ public final class Users {
             return;
         }
         if (rules == null) {
-            throw RefusedException.because("NOAUTH Authentication required.");
+            throw notLoggedIn();
         }
         try {
             rules.check(spec, request, ClusterVersion.LATEST);
@@ -265,13 +299,11 @@ public final class Users {
         return text;
     }
 
-    /// Deletes a user.
+    /// Deletes a user other than [#DEFAULT].
     ///
     /// @return whether it existed
     public boolean delete(String name) throws RefusedException {
-        if (name.equals(DEFAULT)) {
-            throw RefusedException.because("ERR The 'default' user cannot be removed");
-        }
+
         return !update(name, _ -> "").isEmpty();
     }
 }

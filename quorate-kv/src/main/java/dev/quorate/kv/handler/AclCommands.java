@@ -1,5 +1,6 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.Decimal;
@@ -46,13 +47,15 @@ final class AclCommands {
     private static final int PASSWORD_BITS = 256;
     private static final int PASSWORD_BITS_MAX = 4_096;
 
+    private final ClientRegistry clients;
     private final Users users;
     private final CommandTable table;
     private final IntSupplier clusterVersion;
 
-    AclCommands(Users users, CommandTable table, IntSupplier clusterVersion) {
+    AclCommands(ClientRegistry clients, CommandTable table, IntSupplier clusterVersion) {
         this.clusterVersion = clusterVersion;
-        this.users = users;
+        this.clients = clients;
+        this.users = clients.users();
         this.table = table;
     }
 
@@ -77,21 +80,45 @@ final class AclCommands {
                     checkNames(rule);
                     checkEncoding(rule);
                 }
-                yield blocking(() -> {
-                    users.change(rest.getFirst().toUtf8(), rules);
-                    return Reply.OK;
-                });
+                yield blocking(() -> setUser(session, rest.getFirst().toUtf8(), rules));
             }
-            case "deluser" ->
-                    blocking(() -> {
-                        long deleted = 0;
-                        for (Bytes name : rest) {
-                            deleted += users.delete(name.toUtf8()) ? 1 : 0;
-                        }
-                        return new Reply.Int(deleted);
-                    });
+            case "deluser" -> blocking(() -> deleteUsers(rest));
             default -> new Plan.Answer(answer(subcommand, session, request, rest));
         };
+    }
+
+    private Reply setUser(ClientSession session, String name, List<String> rules)
+            throws RefusedException {
+        boolean isOwn = name.equals(session.user());
+        if (isOwn) {
+            session.disablesItself(true);
+        }
+        try {
+            users.change(name, rules);
+        } finally {
+            AccessRules now = users.find(name);
+            if (isOwn && now != null && now.isEnabled()) {
+                session.disablesItself(false);
+            }
+        }
+        clients.enforceUsers();
+        return Reply.OK;
+    }
+
+    private Reply deleteUsers(List<Bytes> names) throws RefusedException {
+        if (names.contains(Bytes.utf8(Users.DEFAULT))) {
+            throw RefusedException.because("ERR The 'default' user cannot be removed");
+        }
+        // this node may not have a user yet that another has just created
+        if (!users.confirm().join()) {
+            return users.unconfirmed();
+        }
+        long deleted = 0;
+        for (Bytes name : names) {
+            deleted += users.delete(name.toUtf8()) ? 1 : 0;
+        }
+        clients.enforceUsers();
+        return new Reply.Int(deleted);
     }
 
     /// Builds before cluster version 4 would lock the user out.
@@ -297,11 +324,23 @@ final class AclCommands {
             throw RefusedException.because("ERR User '" + name + "' not found");
         }
         List<Bytes> command = rest.subList(1, rest.size());
+        if (table.find(command.getFirst()) == null) {
+            throw RefusedException.because(
+                    "ERR Command '" + command.getFirst().toUtf8() + "' not found");
+        }
         CommandSpec spec = table.check(command).spec();
         try {
             users.check(name, spec, command);
             return Reply.OK;
         } catch (RefusedException refused) {
+            RefusedException.Denial denial = refused.denial();
+            if (denial != null && denial.reason() != RefusedException.Reason.COMMAND) {
+                return Reply.text(
+                        "This user has no permissions to access the '%s' %s"
+                                .formatted(
+                                        denial.object(),
+                                        denial.reason().name().toLowerCase(Locale.ROOT)));
+            }
             return Reply.text(String.valueOf(refused.getMessage()).replaceFirst("^NOPERM t", "T"));
         }
     }

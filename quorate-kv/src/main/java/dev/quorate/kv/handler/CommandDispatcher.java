@@ -83,7 +83,7 @@ public final class CommandDispatcher {
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
         this.dataCommands = new DataCommands();
         this.scripting = new ScriptingCommands(clients.scripts(), this::scope);
-        this.aclCommands = new AclCommands(clients.users(), table, cluster::version);
+        this.aclCommands = new AclCommands(clients, table, cluster::version);
 
         this.configCommands = new ConfigCommands(options, clients, listener);
 

@@ -66,7 +66,7 @@ final class DatabaseCommands {
 
     private static Plan move(Call call) throws RefusedException {
         Bytes from = call.request().get(1);
-        Bytes to = parse(call, call.request().get(2), "MOVE").stored(Database.named(from));
+        Bytes to = DatabaseNames.moved(from, parse(call, call.request().get(2), "MOVE"));
         if (from.equals(to)) {
             throw RefusedException.because("ERR source and destination objects are the same");
         }
@@ -87,8 +87,8 @@ final class DatabaseCommands {
             if (CommandSpec.lower(request.get(i)).equals("db")) {
                 request.set(
                         2,
-                        DatabaseNames.parse(request.get(i + 1))
-                                .stored(Database.named(request.get(2))));
+                        DatabaseNames.moved(
+                                request.get(2), DatabaseNames.parse(request.get(i + 1))));
                 request.subList(i, i + 2).clear();
             } else {
                 i++;

@@ -122,6 +122,7 @@ final class PubSubCommands {
         if (moved != null) {
             return new Plan.Answer(moved);
         }
+        subscriber.subscribesWith(topic, call.spec());
         session.silence();
         return new Plan.Exclusive(
                 () ->

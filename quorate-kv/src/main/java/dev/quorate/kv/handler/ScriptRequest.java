@@ -13,9 +13,11 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// A client's call of a script, without the script: the node may have to fetch that first.
 ///
+/// @param permissions of the user, who may lose some during that time
 /// @param isReadOnly whether the command is `EVAL_RO` or `EVALSHA_RO`
 record ScriptRequest(
         ShardRoute route,
@@ -23,7 +25,7 @@ record ScriptRequest(
         List<Bytes> keys,
         List<Bytes> arguments,
         int valueBytesMax,
-        Bytes permissions,
+        Supplier<Bytes> permissions,
         int database,
         boolean isReadOnly) {
     /// A text of at most this many bytes is logged as it is: a digest would save next to nothing.
@@ -69,14 +71,19 @@ record ScriptRequest(
         ScriptCall call =
                 route.version() < ClusterVersion.V4
                         ? new ScriptCall(
-                                slot, script.text(), keys, arguments, valueBytesMax, permissions)
+                                slot,
+                                script.text(),
+                                keys,
+                                arguments,
+                                valueBytesMax,
+                                permissions.get())
                         : new ScriptCall(
                                 slot,
                                 script.text(),
                                 keys,
                                 arguments,
                                 valueBytesMax,
-                                permissions,
+                                permissions.get(),
                                 database,
                                 mode,
                                 script.digest());

@@ -111,7 +111,7 @@ final class ScriptingCommands {
                 keys,
                 request.subList(3 + keys.size(), request.size()),
                 valueBytesMax,
-                Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
+                () -> Bytes.utf8(client.server().rulesOf(client.session()).permissions()),
                 client.session().database().number(),
                 client.spec().has(CommandFlag.READONLY));
     }

@@ -1,5 +1,7 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.client.Permit;
+import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -67,6 +69,7 @@ final class WaitingCommand {
     /// The reply of a `CLIENT UNBLOCK` during an attempt.
     private @Nullable Reply interruption;
 
+    private final Permit permit;
     private final WaitingLines lines;
     private final Runnable turn = this::beginTurn;
     private volatile boolean isTimed;
@@ -77,7 +80,9 @@ final class WaitingCommand {
             Plan.OnShard plan,
             @Nullable StreamReading reading,
             long timeoutNanos,
-            CommandDispatcher server) {
+            CommandDispatcher server,
+            Permit permit) {
+        this.permit = permit;
         this.spec = spec;
         this.slot = plan.slot();
         this.call = Objects.requireNonNull(StepKeys.callOf(plan.step()));
@@ -109,11 +114,12 @@ final class WaitingCommand {
                         ? timeoutNanos(isFirst ? request.get(1) : request.getLast())
                         : timeoutNanos(reading.blockMillis());
 
+        Permit permit = Objects.requireNonNull(call.session().permit());
         return new Plan.Exclusive(
                 () -> {
                     WaitingCommand command =
-                            new WaitingCommand(spec, plan, reading, nanos, call.server());
-                    call.session().blocked(command::unblock);
+                            new WaitingCommand(spec, plan, reading, nanos, call.server(), permit);
+                    call.session().blocked(command::unblock, permit);
                     if (reading != null && reading.readsAfterLast()) {
                         command.await();
                     } else {
@@ -121,7 +127,8 @@ final class WaitingCommand {
                     }
                     return GivingUp.on(
                             command.answer,
-                            command.answer.whenComplete((_, _) -> call.session().blocked(null)));
+                            command.answer.whenComplete(
+                                    (_, _) -> call.session().blocked(null, null)));
                 },
                 ANSWER_BYTES,
                 true);
@@ -158,6 +165,15 @@ final class WaitingCommand {
 
     private synchronized boolean beginAttempt() {
         isAttempting = true;
+        return isStillAllowed();
+    }
+
+    /// Ends the command if it has lost a right, and returns whether it goes on.
+    private boolean isStillAllowed() {
+        Reply revoked = permit.refusal();
+        if (revoked != null) {
+            answer.complete(revoked);
+        }
         return !answer.isDone();
     }
 
@@ -313,7 +329,21 @@ final class WaitingCommand {
         } else {
             ready = awaitAnySlot(time);
         }
-        var _ = untilAnswer(ready).thenAccept(reply -> awaited(reply));
+        var _ = untilAnswer(ready).thenAccept(this::woken);
+    }
+
+    /// The wait may have outlasted the last confirmation of the users.
+    private void woken(Reply reply) {
+        Users users = permit.users();
+        var _ =
+                (users.isRecent() ? CompletableFuture.completedFuture(true) : users.confirm())
+                        .thenAccept(isConfirmed -> {
+                            if (!isConfirmed) {
+                                answer.complete(users.unconfirmed());
+                            } else if (isStillAllowed()) {
+                                awaited(reply);
+                            }
+                        });
     }
 
     private CompletableFuture<Reply> awaitAnySlot(Duration time) {

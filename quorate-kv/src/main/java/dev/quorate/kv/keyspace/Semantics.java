@@ -77,6 +77,12 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V4;
     }
 
+    /// Whether rights and the number of arguments are checked for `TIME`, `PING` and `ECHO` in
+    /// scripts.
+    public boolean checksStatelessCommands() {
+        return version >= ClusterVersion.V5;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -192,7 +192,7 @@ public final class PubSub {
     public synchronized boolean allows(AccessRules rules, Subscriber client) {
         for (Topic topic : Topic.values()) {
             for (Bytes name : client.names(topic)) {
-                if (!rules.mayUse(name, topic == Topic.PATTERN)) {
+                if (!client.maySubscribe(rules, topic, name)) {
                     return false;
                 }
             }

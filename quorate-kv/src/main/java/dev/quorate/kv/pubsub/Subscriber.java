@@ -1,13 +1,18 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.request.AccessRules;
+import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +26,7 @@ public final class Subscriber {
     private final AtomicLong unreadBytes = new AtomicLong();
     private final Map<Topic, Set<Bytes>> names = new EnumMap<>(Topic.class);
     private final Queue<List<Reply>> unsent = new ConcurrentLinkedQueue<>();
+    private final Map<Topic, CommandSpec> commands = new ConcurrentHashMap<>();
     private final boolean hasAllKeys;
     private volatile int subscriptions;
     private volatile String failure = "";
@@ -43,6 +49,25 @@ public final class Subscriber {
     /// Sets what is called, on any thread, when there is something to send.
     public void onMessage(Runnable action) {
         wake = action;
+    }
+
+    /// Records the command whose right the subscriptions of a topic need.
+    public void subscribesWith(Topic topic, CommandSpec command) {
+        commands.put(topic, command);
+    }
+
+    /// Whether the client could subscribe to a name again.
+    boolean maySubscribe(AccessRules rules, Topic topic, Bytes name) {
+        CommandSpec command = commands.get(topic);
+        try {
+            if (command != null) {
+                rules.check(
+                        command, List.of(Bytes.utf8(command.name()), name), ClusterVersion.LATEST);
+            }
+            return rules.mayUse(name, topic == Topic.PATTERN);
+        } catch (RefusedException _) {
+            return false;
+        }
     }
 
     /// Number of subscriptions.

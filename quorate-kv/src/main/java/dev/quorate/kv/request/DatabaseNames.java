@@ -35,11 +35,24 @@ public final class DatabaseNames {
             return request;
         }
         if (database.isFirst() && hasPrefix(request) && hasPrefix(spec.keys(request))) {
-            throw RefusedException.because(
-                    "ERR keys that begin with \"\\x7fquorate.db\\x7f\" are reserved for databases 1"
-                            + " to 15");
+            throw reserved();
         }
         return database.isFirst() ? request : spec.keySpec().renamed(request, database::stored);
+    }
+
+    /// The stored name that a stored key gets in another database.
+    public static Bytes moved(Bytes stored, Database target) throws RefusedException {
+        Bytes moved = target.stored(Database.named(stored));
+        if (!Database.of(moved).equals(target)) {
+            throw reserved();
+        }
+        return moved;
+    }
+
+    private static RefusedException reserved() {
+        return RefusedException.because(
+                "ERR keys that begin with \"\\x7fquorate.db\\x7f\" are reserved for databases 1 to"
+                        + " 15");
     }
 
     private static boolean hasPrefix(List<Bytes> words) {

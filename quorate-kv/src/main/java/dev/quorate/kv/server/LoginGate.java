@@ -14,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// opens, before each login, and when the last confirmation is too old. Owned by the connection's
 /// event loop.
 final class LoginGate {
-    private static final String REFUSAL =
-            "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does"
-                    + " not reply; try another node";
-
     /// Commands that change how later ones are executed.
     private static final List<String> PRECONDITIONS =
             List.of("multi", "watch", "select", "readwrite", "reset");
@@ -81,8 +77,7 @@ final class LoginGate {
         boolean isFinal =
                 session.transaction().isOpen()
                         || PRECONDITIONS.stream().anyMatch(command -> is(request, command));
-        String quorum = users.lostQuorum();
-        Reply refusal = new Reply.Failure(quorum.isEmpty() ? REFUSAL : REFUSAL + "; " + quorum);
+        Reply refusal = users.unconfirmed();
         return isFinal ? new Plan.FinalAnswer(refusal) : new Plan.Answer(refusal);
     }
 

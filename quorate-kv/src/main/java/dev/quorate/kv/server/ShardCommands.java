@@ -145,6 +145,12 @@ final class ShardCommands {
             return isWrite || isOrdered;
         }
 
+        /// Applies the present rights of its user. Returns the error if it has lost one.
+        private @Nullable Reply authorize() {
+            plan = request.withCurrentRights(plan);
+            return request.revoked();
+        }
+
         /// Whether it is sent alone, with memory of its own.
         private boolean isLarge() {
             return largeBytes > 0 || request.large() != null;
@@ -343,6 +349,11 @@ final class ShardCommands {
 
     private int send(Iterator<Part> all, int most) {
         Part first = all.next();
+        Reply revoked = first.authorize();
+        if (revoked != null) {
+            refuse(first, revoked);
+            return 1;
+        }
         if (first.isLarge()) {
             sendLarge(first);
             return 1;
@@ -350,7 +361,7 @@ final class ShardCommands {
         List<Part> small = new ArrayList<>(most - 1);
         while (small.size() < most - 1 && all.hasNext()) {
             Part next = all.next();
-            if (next.isLarge()) {
+            if (next.isLarge() || next.authorize() != null) {
                 break;
             }
             small.add(next);
@@ -364,18 +375,31 @@ final class ShardCommands {
                 : sendDirectly(first, waiting, most);
     }
 
+    private void refuse(Part part, Reply revoked) {
+        loop.execute(() -> {
+            part.settle(revoked);
+            order.done(List.of(part), 1);
+        });
+    }
+
     /// Sends a large command when all earlier ones are answered, and its memory is reserved.
     private void sendLarge(Part part) {
         Request request = new Request();
         request.parts.add(part);
         Runnable send =
-                () ->
-                        await(
-                                request,
-                                () ->
-                                        route.executeLarge(
-                                                part.plan, part.allowReplica, request::published),
-                                List::of);
+                () -> {
+                    Reply revoked = part.authorize();
+                    if (revoked != null) {
+                        refuse(part, revoked);
+                        return;
+                    }
+                    await(
+                            request,
+                            () ->
+                                    route.executeLarge(
+                                            part.plan, part.allowReplica, request::published),
+                            List::of);
+                };
         if (part.request.large() != null) {
             send.run();
             return;
@@ -601,7 +625,10 @@ final class ShardCommands {
     /// @param refusedAtNanos age of the request at its first refusal
     private void attempt(
             Plan.Exclusive plan, PendingAnswer request, long refusedAtNanos, Runnable ended) {
-        CompletableFuture<Reply> sent = plan.action().get();
+        // a planned WATCH must take effect, or its EXEC would run unguarded
+        Reply revoked = request.command().equals("watch") ? null : request.revoked();
+        CompletableFuture<Reply> sent =
+                revoked == null ? plan.action().get() : CompletableFuture.completedFuture(revoked);
         request.underWay(sent, plan.isRead());
         Consumer<Reply> replied =
                 reply -> {

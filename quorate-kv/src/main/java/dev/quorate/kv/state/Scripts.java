@@ -159,9 +159,14 @@ final class Scripts implements ScriptCommands {
     public Reply permits(List<Bytes> words) {
         CommandSpec spec = CommandCatalog.STORE.find(words.getFirst(), semantics.version());
         if (spec == null) {
-            return StatelessCommands.find(words.getFirst(), semantics.version()) == null
-                    ? new Reply.Failure("ERR Invalid command passed to redis.acl_check_cmd()")
-                    : new Reply.Int(1);
+            var stateless = StatelessCommands.find(words.getFirst(), semantics.version());
+            if (stateless == null) {
+                return new Reply.Failure("ERR Invalid command passed to redis.acl_check_cmd()");
+            }
+            if (!semantics.checksStatelessCommands()) {
+                return new Reply.Int(1);
+            }
+            spec = stateless.spec();
         }
         if (!spec.fits(words.size())) {
             return wrongNumber().reply();
@@ -177,8 +182,7 @@ final class Scripts implements ScriptCommands {
     }
 
     private Reply stateless(List<Bytes> words) throws RefusedException {
-        StatelessCommands.Handler handler =
-                StatelessCommands.find(words.getFirst(), semantics.version());
+        var command = StatelessCommands.find(words.getFirst(), semantics.version());
         String name = CommandSpec.lower(words.getFirst());
         if (semantics.namesScripts() && ON_ALL_KEYS.contains(name)) {
             throw RefusedException.because(
@@ -187,12 +191,23 @@ final class Scripts implements ScriptCommands {
                             + "', which would lock all groups: send it from the client, and pass"
                             + " the keys to the script");
         }
-        if (handler == null) {
+        if (command == null) {
             throw RefusedException.because(
                     "ERR Unknown Redis command called from script, or one that is not allowed"
                             + " there");
         }
-        return handler.run(words, micros);
+        if (semantics.checksStatelessCommands()) {
+            if (!command.spec().fits(words.size())) {
+                throw wrongNumber();
+            }
+            if (user != null) {
+                user.check(command.spec(), words, semantics.version());
+            }
+            if (words.size() > 2) {
+                throw RefusedException.arity(name);
+            }
+        }
+        return command.handler().run(words, micros);
     }
 
     private static RefusedException readOnly() {

@@ -61,12 +61,12 @@ public final class StatelessCommands {
 
     private StatelessCommands() {}
 
-    /// The handler of a command; null if a cluster version has none of this name.
-    static @Nullable Handler find(Bytes name, int version) {
+    /// A command; null if a cluster version has none of this name.
+    static @Nullable CommandDefinition<Handler> find(Bytes name, int version) {
         for (var command : List.of(ECHO, PING, TIME)) {
             if (command.spec().name().equals(CommandSpec.lower(name))
                     && command.spec().since() <= version) {
-                return command.handler();
+                return command;
             }
         }
         return null;

@@ -1,5 +1,6 @@
 package dev.quorate.kv.type;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -19,8 +20,11 @@ final class SortPattern {
 
     private final int star;
     private final int arrow;
+    private final Database database;
 
-    SortPattern(Bytes pattern) {
+    /// @param database of the sorted key: a pattern or an element may spell the prefix of another
+    SortPattern(Bytes pattern, Database database) {
+        this.database = database;
         text = chars(pattern);
         star = text.indexOf('*');
         int found = text.indexOf("->", star + 1);
@@ -60,7 +64,7 @@ final class SortPattern {
     }
 
     private @Nullable Bytes value(Keyspace keys, Bytes key, long now) {
-        Cell cell = keys.live(key, now);
+        Cell cell = Database.of(key).equals(database) ? keys.live(key, now) : null;
         if (cell == null) {
             return null;
         }

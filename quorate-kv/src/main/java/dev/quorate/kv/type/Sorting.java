@@ -1,5 +1,6 @@
 package dev.quorate.kv.type;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
@@ -37,7 +38,7 @@ final class Sorting {
         private @Nullable SortPattern by;
         private final List<SortPattern> gets = new ArrayList<>();
 
-        Options(Words words, boolean mayStore, boolean hasAllKeys) {
+        Options(Words words, Database database, boolean mayStore, boolean hasAllKeys) {
             while (words.hasMore()) {
                 String option = words.option();
                 switch (option) {
@@ -49,7 +50,7 @@ final class Sorting {
                         most = words.integer();
                     }
                     case "by" -> {
-                        by = new SortPattern(words.next());
+                        by = new SortPattern(words.next(), database);
                         if (by.namesKeys() && !hasAllKeys) {
                             throw new RefusedWrite("ERR BY option of SORT denied in cluster mode.");
                         }
@@ -60,7 +61,7 @@ final class Sorting {
                             throw new RefusedWrite(
                                     "ERR GET option of SORT denied in cluster mode.");
                         }
-                        gets.add(new SortPattern(words.next()));
+                        gets.add(new SortPattern(words.next(), database));
                     }
                     case "store" -> {
                         if (!mayStore) {
@@ -79,7 +80,7 @@ final class Sorting {
     /// target]`.
     Reply execute(Words words, boolean mayStore, long now) {
         Bytes key = words.next();
-        Options options = new Options(words, mayStore, keys.held() != null);
+        Options options = new Options(words, Database.of(key), mayStore, keys.held() != null);
         Cell cell = keys.live(key, now);
         List<Bytes> elements = elements(key, cell);
         if (options.isSorted) {

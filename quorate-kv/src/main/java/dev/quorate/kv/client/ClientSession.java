@@ -32,6 +32,7 @@ public final class ClientSession {
     private final String remote;
     private final String local;
     private final long openedNanos;
+    private volatile long activeNanos;
     private final QueuedTransaction transaction = new QueuedTransaction();
     private final Subscriber subscriber;
     private volatile Protocol protocol = Protocol.RESP2;
@@ -61,6 +62,7 @@ public final class ClientSession {
         this.remote = remote;
         this.local = local;
         this.openedNanos = nowNanos;
+        this.activeNanos = nowNanos;
         this.subscriber = new Subscriber(role == ListenerRole.PLAIN);
     }
 
@@ -201,7 +203,8 @@ public final class ClientSession {
     }
 
     /// The request has a valid number of arguments.
-    public void began(String name) {
+    public void began(String name, long nowNanos) {
+        activeNanos = nowNanos;
         command = name;
         lastCommand = name;
     }
@@ -371,13 +374,14 @@ public final class ClientSession {
     /// One line of `CLIENT LIST`. May be called by any thread.
     public String describe(long nowNanos) {
         long ageSeconds = ageSeconds(nowNanos);
-        return "id=%d addr=%s laddr=%s name=%s age=%d flags=%s db=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s"
+        return "id=%d addr=%s laddr=%s name=%s age=%d idle=%d flags=%s db=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s"
                 .formatted(
                         id,
                         remote,
                         local,
                         name,
                         ageSeconds,
+                        Math.max(0, nowNanos - activeNanos) / 1_000_000_000,
                         isBlocked() ? "b" : subscriber.subscriptions() > 0 ? "P" : "N",
                         database.number(),
                         lastCommand,

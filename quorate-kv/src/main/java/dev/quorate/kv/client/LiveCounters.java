@@ -2,11 +2,20 @@ package dev.quorate.kv.client;
 
 import dev.quorate.kv.command.Reply;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Updates the counters of a Redis listener. Thread-safe.
 public final class LiveCounters {
+    /// Scripts choose their own error codes, so their number and length are limited.
+    private static final int ERROR_CODES_MAX = 128;
+
+    private static final Pattern ERROR_CODE = Pattern.compile("[\\w-]{1,32}(?= )");
+
     public final AtomicInteger connections = new AtomicInteger();
     public final LongAdder accepted = new LongAdder();
     public final LongAdder refused = new LongAdder();
@@ -23,6 +32,7 @@ public final class LiveCounters {
     private final LongAdder errors = new LongAdder();
     private final LongAdder moved = new LongAdder();
     private final LongAdder unknown = new LongAdder();
+    private final Map<String, LongAdder> errorsByCode = new ConcurrentSkipListMap<>();
     private final ClientMemory memory;
 
     LiveCounters(ClientMemory memory) {
@@ -30,7 +40,8 @@ public final class LiveCounters {
     }
 
     public void answered(Reply reply) {
-        if (reply instanceof Reply.AnyError) {
+        if (reply instanceof Reply.AnyError error) {
+            countCode(error);
             if (Reply.Unserved.Cause.REDIRECTED.explains(reply)) {
                 moved.increment();
                 return;
@@ -40,6 +51,24 @@ public final class LiveCounters {
                 unknown.increment();
             }
         }
+    }
+
+    private void countCode(Reply.AnyError error) {
+        Matcher start = ERROR_CODE.matcher(error.text());
+        String code = start.lookingAt() ? start.group() : "ERR";
+        if (errorsByCode.containsKey(code) || errorsByCode.size() < ERROR_CODES_MAX) {
+            errorsByCode.computeIfAbsent(code, _ -> new LongAdder()).increment();
+        }
+    }
+
+    /// Adds the lines of `INFO errorstats`.
+    public void addErrorCodesTo(Map<String, Object> facts) {
+        errorsByCode.forEach(
+                (code, count) -> facts.put("errorstat_" + code, "count=" + count.sum()));
+    }
+
+    public void resetErrorCodes() {
+        errorsByCode.clear();
     }
 
     /// Counts the values in a reply to `GET` or `MGET`.

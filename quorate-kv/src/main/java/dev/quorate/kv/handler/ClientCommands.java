@@ -116,6 +116,9 @@ final class ClientCommands {
             String value = options.get(i + 1).toUtf8();
             String option = CommandSpec.lower(options.get(i));
             if (option.equals("skipme")) {
+                if (!value.matches("(?i)yes|no")) {
+                    throw RefusedException.syntax();
+                }
                 skipsOwn = !value.equalsIgnoreCase("no");
             } else {
                 matching = matching.and(filter(option, options.get(i + 1), now));

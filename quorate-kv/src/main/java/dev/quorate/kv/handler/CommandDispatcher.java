@@ -246,7 +246,7 @@ public final class CommandDispatcher {
         try {
             CommandDefinition<CommandPlanner> command = table.check(request);
             CommandSpec spec = command.spec();
-            session.began(spec.name());
+            session.began(spec.name(), System.nanoTime());
             clients.users().check(session, spec, request);
             if (route.hasLargeRequests()) {
                 RequestSize.of(request).requireMemory();

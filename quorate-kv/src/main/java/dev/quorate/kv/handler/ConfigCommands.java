@@ -115,6 +115,7 @@ final class ConfigCommands {
             }
             case "resetstat" -> {
                 clients.commandStats().reset();
+                clients.liveCounters().resetErrorCodes();
                 return Reply.OK;
             }
             case "rewrite" ->

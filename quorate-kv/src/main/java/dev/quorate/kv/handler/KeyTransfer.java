@@ -118,13 +118,27 @@ final class KeyTransfer {
                     case "replace" -> replaces = true;
                     case "absttl" -> isAbsolute = true;
                     // about eviction, which does not exist here
-                    case "idletime", "freq" -> i++;
+                    case "idletime" ->
+                            hint(request, ++i, Long.MAX_VALUE, "IDLETIME value, must be >= 0");
+                    case "freq" -> hint(request, ++i, 255, "FREQ value, must be >= 0 and <= 255");
                     default -> throw RefusedException.syntax();
                 }
             }
             Bytes command = Bytes.utf8(isAbsolute ? "pexpireat" : "pexpire");
             return new Options(
                     millis == 0 ? List.of() : List.of(command, request.get(2)), replaces);
+        }
+
+        private static void hint(List<Bytes> request, int at, long max, String range)
+                throws RefusedException {
+            if (at == request.size()) {
+                throw RefusedException.syntax();
+            }
+            long number =
+                    Decimal.parse(request.get(at)).orElseThrow(RefusedException::notAnInteger);
+            if (number < 0 || number > max) {
+                throw RefusedException.because("ERR Invalid " + range);
+            }
         }
     }
 

@@ -13,6 +13,8 @@ import dev.quorate.kv.route.HostPort;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.route.Topology;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,9 +32,13 @@ final class ServerInfo {
                     "stats",
                     "replication",
                     "cpu",
+                    "errorstats",
                     "cluster",
                     "keyspace",
                     "commandstats");
+
+    /// Changes when the process restarts.
+    private static final String RUN_ID = "%040x".formatted(new BigInteger(160, new SecureRandom()));
 
     private final ClientRegistry clients;
     private final int port;
@@ -104,6 +110,7 @@ final class ServerInfo {
             case "replication" -> replication(facts, topology);
             case "cluster" -> facts.put("cluster_enabled", clustered ? 1 : 0);
             case "cpu" -> cpu(facts);
+            case "errorstats" -> clients.liveCounters().addErrorCodesTo(facts);
             case "keyspace" -> keyspace(facts, sizes);
             case "commandstats" -> clients.commandStats().addTo(facts);
             default -> throw new IllegalStateException("unknown section: " + section);
@@ -120,6 +127,7 @@ final class ServerInfo {
         facts.put("arch_bits", 64);
         facts.put("java_version", Runtime.version());
         facts.put("process_id", ProcessHandle.current().pid());
+        facts.put("run_id", RUN_ID);
         facts.put("tcp_port", port);
         facts.put("uptime_in_seconds", upSeconds);
         facts.put("uptime_in_days", upSeconds / 86_400);
@@ -127,12 +135,22 @@ final class ServerInfo {
 
     private static void memory(Map<String, Object> facts, KvCounters counters) {
         Runtime runtime = Runtime.getRuntime();
-        facts.put("used_memory", runtime.totalMemory() - runtime.freeMemory());
+        long usedBytes = runtime.totalMemory() - runtime.freeMemory();
+        facts.put("used_memory", usedBytes);
+        facts.put("used_memory_human", human(usedBytes));
         facts.put("total_heap_memory", runtime.totalMemory());
         facts.put("max_heap_memory", runtime.maxMemory());
         facts.put("mem_clients_normal", counters.heldBytes());
         facts.put("maxmemory", 0);
+        facts.put("maxmemory_human", "0B");
         facts.put("maxmemory_policy", "noeviction");
+    }
+
+    private static String human(long bytes) {
+        double mebibytes = bytes / (double) (1 << 20);
+        return mebibytes < 1024
+                ? String.format(Locale.ROOT, "%.2fM", mebibytes)
+                : String.format(Locale.ROOT, "%.2fG", mebibytes / 1024);
     }
 
     /// The JVM reports one CPU time, which includes that of the kernel.

@@ -143,7 +143,11 @@ final class WaitingCommand {
     private static long timeoutNanos(Bytes text) throws RefusedException {
         double seconds;
         try {
-            seconds = Double.parseDouble(text.toUtf8());
+            // Java also accepts spaces, and a letter after the number
+            seconds =
+                    text.toUtf8().matches("[-+.eE0-9]++")
+                            ? Double.parseDouble(text.toUtf8())
+                            : Double.NaN;
         } catch (NumberFormatException e) {
             seconds = Double.NaN;
         }

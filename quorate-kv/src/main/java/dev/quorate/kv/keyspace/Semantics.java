@@ -83,6 +83,28 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V5;
     }
 
+    /// Whether errors have the corrected texts, which are those of Redis.
+    public boolean hasRedisErrors() {
+        return version >= ClusterVersion.V5;
+    }
+
+    /// Whether arguments at the edges are treated as in Redis: `XADD 7-*` after the last sequence
+    /// number, scores beyond a double, surplus arguments, `MKSTREAM` at the end, and `COPY … DB` in
+    /// a script.
+    public boolean checksEdgeArguments() {
+        return version >= ClusterVersion.V5;
+    }
+
+    /// Whether small sets of integers are returned in numeric order.
+    public boolean ordersIntegerSets() {
+        return version >= ClusterVersion.V5;
+    }
+
+    /// Whether scripts see the version of Redis that `INFO` names. Before, they saw 7.4.0.
+    public boolean showsServerVersion() {
+        return version >= ClusterVersion.V5;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);
@@ -95,12 +117,13 @@ public record Semantics(int version) {
         if (refused instanceof LimitExceeded && rollsBackAtLimits()) {
             throw refused;
         }
-        return refused.reply();
+        return hasRedisErrors() ? refused.reply() : new Reply.Failure(refused.formerText());
     }
 
     /// The same for an invalid request.
     public Reply reply(RefusedException refused) {
-        String text = String.valueOf(refused.getMessage());
+        String text =
+                hasRedisErrors() ? String.valueOf(refused.getMessage()) : refused.formerText();
         return reply(refused.isLimit() ? new LimitExceeded(text) : new RefusedWrite(text));
     }
 }

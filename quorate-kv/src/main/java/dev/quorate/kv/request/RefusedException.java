@@ -26,6 +26,8 @@ public final class RefusedException extends Exception {
 
     private final transient @Nullable Denial denial;
     private final boolean isLimit;
+
+    private @Nullable String formerText;
     private transient Reply.@Nullable AnyError reply;
 
     private RefusedException(String text) {
@@ -100,5 +102,16 @@ public final class RefusedException extends Exception {
     /// An expiry is out of range.
     public static RefusedException expireTime(String command) {
         return new RefusedException("ERR invalid expire time in '" + command + "' command");
+    }
+
+    /// Sets the text that log entries before cluster version 5 have for this error.
+    public RefusedException formerly(String text) {
+        formerText = text;
+        return this;
+    }
+
+    /// See [#formerly].
+    public String formerText() {
+        return formerText == null ? String.valueOf(getMessage()) : formerText;
     }
 }

@@ -70,14 +70,10 @@ public record StreamReading(
                 case "streams" -> {
                     int streams = (request.size() - at) / 2;
                     if (streams == 0 || 2 * streams != request.size() - at) {
-                        throw RefusedException.because(
-                                "ERR every stream needs an ID after which to read: put all keys"
-                                        + " after STREAMS, then as many IDs");
+                        throw unbalanced(hasGroup);
                     }
                     if (hasGroup != (group != null) || (isNotPending && !hasGroup)) {
-                        throw RefusedException.because(
-                                "ERR XREADGROUP needs the option GROUP, and XREAD has neither GROUP"
-                                        + " nor NOACK");
+                        throw misplaced(hasGroup, group == null ? "NOACK" : "GROUP");
                     }
                     int firstId = at + streams;
                     return new StreamReading(
@@ -94,6 +90,28 @@ public record StreamReading(
             }
         }
         throw RefusedException.syntax();
+    }
+
+    private static RefusedException unbalanced(boolean hasGroup) {
+        return RefusedException.because(
+                        "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
+                                .formatted(hasGroup ? "xreadgroup" : "xread", hasGroup ? ">" : "$"))
+                .formerly(
+                        "ERR every stream needs an ID after which to read: put all keys after"
+                                + " STREAMS, then as many IDs");
+    }
+
+    private static RefusedException misplaced(boolean hasGroup, String option) {
+        return RefusedException.because(
+                        hasGroup
+                                ? "ERR Missing GROUP option for XREADGROUP"
+                                : "ERR The "
+                                        + option
+                                        + " option is only supported by XREADGROUP. You called"
+                                        + " XREAD instead.")
+                .formerly(
+                        "ERR XREADGROUP needs the option GROUP, and XREAD has neither GROUP nor"
+                                + " NOACK");
     }
 
     private static Bytes word(List<Bytes> request, int at) throws RefusedException {

@@ -27,8 +27,9 @@ public final class LuaInterpreter {
     /// Steps that an entry's scripts may take; some hundred milliseconds on a usual processor.
     public static final long STEPS_MAX = 10_000_000;
 
-    private static final LuaGlobals CURRENT = globals(LuaDialect.WIDE);
-    private static final LuaGlobals FORMER = globals(LuaDialect.NARROW);
+    private static final LuaGlobals CURRENT = globals(LuaDialect.WIDE, 2);
+    private static final LuaGlobals OF_V4 = globals(LuaDialect.WIDE, 4);
+    private static final LuaGlobals FORMER = globals(LuaDialect.NARROW, 4);
 
     /// Errors at the limits of the interpreter. They count by their text, so that they still do
     /// after a script has caught one and raised it again.
@@ -58,12 +59,22 @@ public final class LuaInterpreter {
     /// @param steps that it may take
     /// @param seed of `math.random`
     public LuaInterpreter(LuaDialect dialect, long steps, int seed) {
-        machine = (dialect == LuaDialect.WIDE ? CURRENT : FORMER).start(dialect, steps, seed);
+        this((dialect == LuaDialect.WIDE ? CURRENT : FORMER).start(dialect, steps, seed));
+    }
+
+    private LuaInterpreter(LuaMachine machine) {
+        this.machine = machine;
         values = new ScriptValues(machine);
     }
 
-    private static LuaGlobals globals(LuaDialect dialect) {
-        return new LuaGlobals(meter -> Map.of("redis", RedisTable.create(meter, dialect)));
+    /// Prepares a run with the semantics of cluster version 4.
+    public static LuaInterpreter ofVersion4(long steps, int seed) {
+        return new LuaInterpreter(OF_V4.start(LuaDialect.WIDE, steps, seed));
+    }
+
+    private static LuaGlobals globals(LuaDialect dialect, int minorVersion) {
+        return new LuaGlobals(
+                meter -> Map.of("redis", RedisTable.create(meter, dialect, minorVersion)));
     }
 
     /// Runs a script, once. An error is a reply, too. An exception of `commands` ends the script,

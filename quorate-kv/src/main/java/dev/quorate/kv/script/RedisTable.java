@@ -36,14 +36,13 @@ record RedisTable(ScriptCommands commands, ScriptValues values) {
                     "REPL_REPLICA",
                     2,
                     "REPL_ALL",
-                    3,
-                    "REDIS_VERSION_NUM",
-                    0x070400);
+                    3);
 
     /// For finding and checking a command; its rows count separately.
     private static final int COMMAND_STEPS = 10;
 
-    static LuaTable create(LuaMeter meter, LuaDialect dialect) {
+    /// @param minorVersion of the Redis 7 that scripts see
+    static LuaTable create(LuaMeter meter, LuaDialect dialect, int minorVersion) {
         LuaTable redis = new LuaTable(meter);
         redis.define("call", in -> call(in, /* raises= */ true));
         redis.define("pcall", in -> call(in, /* raises= */ false));
@@ -60,8 +59,10 @@ record RedisTable(ScriptCommands commands, ScriptValues values) {
         if (dialect == LuaDialect.WIDE) {
             redis.define("acl_check_cmd", RedisTable::checkAccess);
         }
-        new TreeMap<>(NUMBERS).forEach((name, number) -> redis.put(name, number.doubleValue()));
-        redis.put("REDIS_VERSION", "7.4.0");
+        Map<String, Integer> numbers = new TreeMap<>(NUMBERS);
+        numbers.put("REDIS_VERSION_NUM", 0x070000 + (minorVersion << 8));
+        numbers.forEach((name, number) -> redis.put(name, number.doubleValue()));
+        redis.put("REDIS_VERSION", "7." + minorVersion + ".0");
         return redis.freeze();
     }
 

@@ -2,13 +2,16 @@ package dev.quorate.kv.state;
 
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.command.DataCall;
+import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.request.ChannelUse;
 import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.kv.request.KeySpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.request.Translation;
@@ -19,6 +22,7 @@ import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Translates requests with keys, of clients and of scripts, into writes and queries.
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class DataRequests {
     /// The commands that groups execute.
     public static final List<CommandSpec> COMMANDS = CommandCatalog.STORE.all();
+
+    private static final String NO_KEYS = "ERR numkeys should be greater than 0";
 
     private final int valueBytesMax;
     private final boolean spansSlots;
@@ -86,12 +92,32 @@ public final class DataRequests {
         }
         StreamReading reading = spec.reading(request);
         if (keys.isEmpty()) {
-            throw RefusedException.because("ERR numkeys should be greater than 0");
+            throw invalidKeyCount(spec, request).formerly(NO_KEYS);
         }
         // a log entry never waits
         List<Bytes> words = new ArrayList<>(reading == null ? request : reading.withoutWaiting());
         words.set(0, Bytes.utf8(spec.name()));
         return new DataCall(firstSlot(keys), words, valueBytesMax);
+    }
+
+    private static RefusedException invalidKeyCount(CommandSpec spec, List<Bytes> request) {
+        OptionalLong count =
+                spec.keySpec() instanceof KeySpec.Counted counted
+                        ? Decimal.parse(request.get(counted.position()))
+                        : OptionalLong.empty();
+        if (count.orElse(0) > 0) {
+            return spec.group() == CommandGroup.SET
+                    ? RefusedException.because(
+                            "ERR Number of keys can't be greater than number of args")
+                    : RefusedException.syntax();
+        }
+        if (spec.group() != CommandGroup.SORTED_SET || spec.name().endsWith("mpop")) {
+            return RefusedException.because(NO_KEYS);
+        }
+        return count.isEmpty()
+                ? RefusedException.notAnInteger()
+                : RefusedException.because(
+                        "ERR at least 1 input key is needed for '" + spec.name() + "' command");
     }
 
     /// Refuses arguments that are too long for a value.

@@ -66,10 +66,13 @@ final class Scripts implements ScriptCommands {
         long left = keys.work().left();
         // log time differs between entries, and the steps that are left between their scripts
         int seed = Long.hashCode((micros * 31 + left) * 0x9E3779B97F4A7C15L);
-        this.interpreter =
-                semantics.namesScripts()
-                        ? new LuaInterpreter(LuaDialect.WIDE, left, seed)
-                        : new LuaInterpreter(LuaDialect.NARROW, left, 0);
+        if (semantics.showsServerVersion()) {
+            this.interpreter = new LuaInterpreter(LuaDialect.WIDE, left, seed);
+        } else if (semantics.namesScripts()) {
+            this.interpreter = LuaInterpreter.ofVersion4(left, seed);
+        } else {
+            this.interpreter = new LuaInterpreter(LuaDialect.NARROW, left, 0);
+        }
         this.formerSteps = keys.work().certainlyLeft();
     }
 

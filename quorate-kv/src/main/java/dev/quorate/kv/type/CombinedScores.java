@@ -69,7 +69,11 @@ final class CombinedScores {
             if (!isDifference && words.has("weights")) {
                 weights.clear();
                 for (int i = 0; i < from.size(); i++) {
-                    weights.add(Words.real(words.next(), "ERR weight value is not a float"));
+                    weights.add(
+                            Words.score(
+                                    words.next(),
+                                    "ERR weight value is not a float",
+                                    keys.semantics()));
                 }
             } else if (!isDifference && words.has("aggregate")) {
                 aggregate =

@@ -58,7 +58,12 @@ public final class HashCalls {
         Bytes name = words.next();
         Cell hash = old == null ? Cell.hash(keys.newStamp(key, now), 0, Cell.NEVER) : old;
         Bytes present = keys.field(key, hash, name);
-        String sum = StringParts.sum(present, words.next(), "ERR hash value is not a float");
+        String sum =
+                StringParts.sum(
+                        present,
+                        words.next(),
+                        "ERR hash value is not a float",
+                        "ERR value is NaN or Infinity");
         keys.putField(key, hash, name, Bytes.utf8(sum));
         IndexUpdate index = new IndexUpdate(keys, key, hash);
         if (present == null) {

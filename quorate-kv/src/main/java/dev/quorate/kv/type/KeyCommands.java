@@ -4,6 +4,7 @@ import static dev.quorate.kv.request.CommandFlag.DENYOOM;
 import static dev.quorate.kv.request.CommandFlag.FAST;
 import static dev.quorate.types.ClusterVersion.V2;
 
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
@@ -163,7 +164,10 @@ public final class KeyCommands {
             switch (words.option()) {
                 case "replace" -> replaces = true;
                 case "db" -> {
-                    if (words.integer() != 0) {
+                    if (words.integer()
+                            != (keys.semantics().checksEdgeArguments()
+                                    ? Database.of(to).number()
+                                    : 0)) {
                         throw new RefusedWrite(
                                 "ERR Copying to another database is not allowed in cluster mode");
                     }

@@ -385,7 +385,13 @@ public final class Lists {
         Bytes key = words.next();
         boolean isMany = words.hasMore();
         long count = isMany ? words.count() : 1;
-        words.end();
+        if (words.hasMore()) {
+            throw new RefusedWrite(
+                            "ERR wrong number of arguments for '"
+                                    + (atHead ? "lpop" : "rpop")
+                                    + "' command")
+                    .formerly("ERR syntax error");
+        }
         Cell list = elements.find(key, Cell.LIST, now);
         if (list == null) {
             return isMany ? new Reply.NoSequence() : Reply.NIL;

@@ -4,6 +4,7 @@ import static dev.quorate.kv.request.CommandFlag.DENYOOM;
 import static dev.quorate.kv.request.CommandFlag.FAST;
 import static dev.quorate.types.ClusterVersion.V2;
 
+import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
@@ -143,6 +144,9 @@ public final class Sets {
     private static final Reply ZERO = new Reply.Int(0);
     private static final Reply ONE = new Reply.Int(1);
 
+    /// Redis's default for `set-max-intset-entries`.
+    private static final int ORDERED_INTEGERS_MAX = 512;
+
     private final Keyspace keys;
     private final Invocation call;
     private final Words words;
@@ -172,7 +176,23 @@ public final class Sets {
     }
 
     private Reply combined(SetOperation operation) {
-        return new Reply.Members(Elements.bulks(combine(operation, words.rest())));
+        return reply(combine(operation, words.rest()));
+    }
+
+    private Reply reply(List<Bytes> members) {
+        boolean isNumeric =
+                keys.semantics().ordersIntegerSets()
+                        && members.size() <= ORDERED_INTEGERS_MAX
+                        && members.stream().allMatch(member -> Decimal.parse(member).isPresent());
+        return new Reply.Members(
+                Elements.bulks(
+                        isNumeric
+                                ? members.stream()
+                                        .sorted(
+                                                Comparator.comparingLong(member ->
+                                                        Decimal.parse(member).orElseThrow()))
+                                        .toList()
+                                : members));
     }
 
     private Reply countCommon() {
@@ -209,7 +229,7 @@ public final class Sets {
     private Reply all() {
         Bytes key = words.next();
         Cell set = elements.find(key, Cell.SET, now);
-        return new Reply.Members(Elements.bulks(members(key, set)));
+        return reply(members(key, set));
     }
 
     private Reply sample() {
@@ -217,6 +237,9 @@ public final class Sets {
         Cell set = elements.find(key, Cell.SET, now);
         boolean isMany = words.hasMore();
         long count = isMany ? words.integer() : 1;
+        if (keys.semantics().checksEdgeArguments()) {
+            words.end();
+        }
         List<Bytes> chosen = RandomElements.choose(call, key, set, count);
         return isMany
                 ? new Reply.Sequence(Elements.bulks(chosen))

@@ -77,7 +77,8 @@ final class SortedSetWrites {
         }
         List<Double> scores = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            scores.add(Words.real(pairs.get(i), "ERR value is not a valid float"));
+            scores.add(
+                    Words.score(pairs.get(i), "ERR value is not a valid float", keys.semantics()));
         }
         Conditions conditions = new Conditions(absent, present, greater, less);
         SortedSetChange change = new SortedSetChange(keys, key, now);
@@ -94,7 +95,8 @@ final class SortedSetWrites {
     Reply increment() {
         Bytes key = words.next();
         SortedSetChange change = new SortedSetChange(keys, key, now);
-        double delta = words.real();
+        double delta =
+                Words.score(words.next(), "ERR value is not a valid float", keys.semantics());
         return SortedSets.orNil(change.increment(words.next(), delta, Conditions.NONE));
     }
 

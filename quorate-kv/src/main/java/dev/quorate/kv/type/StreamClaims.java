@@ -5,6 +5,7 @@ import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,8 @@ final class StreamClaims {
         Bytes consumer = words.hasMore() ? words.next() : null;
         words.end();
         Cell cell = elements.find(key, Cell.STREAM, now);
-        StreamGroup group = StreamGroups.require(keys, key, cell, name);
+        StreamGroup group =
+                StreamGroups.require(keys, key, cell, name, StreamGroups.GroupUse.CLAIM);
         if (isSummary) {
             return summary(group);
         }
@@ -135,16 +137,28 @@ final class StreamClaims {
 
         void read(Words words, long nowMillis) {
             while (words.hasMore()) {
-                switch (words.option()) {
-                    case "idle" -> deliveredMillis = nowMillis - words.integer();
-                    case "time" -> deliveredMillis = words.integer();
+                Bytes option = words.next();
+                switch (CommandSpec.lower(option)) {
+                    case "idle" ->
+                            deliveredMillis =
+                                    nowMillis
+                                            - words.integerOr(
+                                                    "ERR Invalid IDLE option argument for XCLAIM");
+                    case "time" ->
+                            deliveredMillis =
+                                    words.integerOr("ERR Invalid TIME option argument for XCLAIM");
                     case "retrycount" -> {
                         deliveries = words.atLeast(0, "ERR RETRYCOUNT must not be negative");
                     }
                     case "force" -> isForced = true;
                     case "justid" -> onlyIds = true;
                     case "lastid" -> last = StreamId.parse(words.next(), 0);
-                    default -> throw new RefusedWrite("ERR unknown option of XCLAIM");
+                    default ->
+                            throw new RefusedWrite(
+                                            "ERR Unrecognized XCLAIM option '"
+                                                    + Words.shown(option)
+                                                    + "'")
+                                    .formerly("ERR unknown option of XCLAIM");
                 }
             }
             // a time in the future would be a mistake
@@ -160,7 +174,8 @@ final class StreamClaims {
         Bytes key = words.next();
         Bytes name = words.next();
         Bytes consumerName = words.next();
-        long idleMin = Math.max(0, words.integer());
+        long idleMin =
+                Math.max(0, words.integerOr("ERR Invalid min-idle-time argument for XCLAIM"));
         List<StreamId> ids = new ArrayList<>();
         while (words.hasMore() && words.startsWithDigit()) {
             ids.add(StreamId.parse(words.next(), 0));
@@ -171,7 +186,8 @@ final class StreamClaims {
         ClaimOptions options = new ClaimOptions(nowMillis);
         options.read(words, nowMillis);
         Cell cell = elements.find(key, Cell.STREAM, now);
-        StreamGroup group = StreamGroups.require(keys, key, cell, name);
+        StreamGroup group =
+                StreamGroups.require(keys, key, cell, name, StreamGroups.GroupUse.CLAIM);
         StreamRows rows = group.rows();
         List<Claim> claims = new ArrayList<>();
         StreamEntries room = new StreamEntries(keys.semantics());
@@ -229,7 +245,8 @@ final class StreamClaims {
         Bytes key = words.next();
         Bytes name = words.next();
         Bytes consumerName = words.next();
-        long idleMin = Math.max(0, words.integer());
+        long idleMin =
+                Math.max(0, words.integerOr("ERR Invalid min-idle-time argument for XAUTOCLAIM"));
         StreamId start = Streams.first(words.next());
         long count = USUAL_COUNT;
         boolean onlyIds = false;
@@ -241,7 +258,8 @@ final class StreamClaims {
             }
         }
         Cell cell = elements.find(key, Cell.STREAM, now);
-        StreamGroup group = StreamGroups.require(keys, key, cell, name);
+        StreamGroup group =
+                StreamGroups.require(keys, key, cell, name, StreamGroups.GroupUse.CLAIM);
         StreamRows rows = group.rows();
         List<Claim> claims = new ArrayList<>();
         StreamEntries room = new StreamEntries(keys.semantics());

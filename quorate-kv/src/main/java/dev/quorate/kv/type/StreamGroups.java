@@ -1,6 +1,7 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.api.NotYet;
+import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
@@ -32,17 +33,38 @@ final class StreamGroups {
         return elements.find(key, Cell.STREAM, now);
     }
 
+    /// What a group is needed for. Redis has an error for each.
+    enum GroupUse {
+        READ,
+        CLAIM,
+        MANAGE;
+
+        private String error(String key, String group) {
+            String neither = "No such key '" + key + "' or consumer group '" + group + "'";
+            return switch (this) {
+                case READ -> neither + " in XREADGROUP with GROUP option";
+                case CLAIM -> neither;
+                case MANAGE -> "No such consumer group '" + group + "' for key name '" + key + "'";
+            };
+        }
+    }
+
     /// The group that a command needs.
     ///
     /// @param cell null if there is no such key
     /// @throws RefusedWrite if there is no such group
-    static StreamGroup require(Keyspace keys, Bytes key, @Nullable Cell cell, Bytes name) {
+    static StreamGroup require(
+            Keyspace keys, Bytes key, @Nullable Cell cell, Bytes name, GroupUse use) {
         StreamGroup group =
                 cell == null ? null : StreamGroup.find(new StreamRows(keys, key, cell), name);
         if (group == null) {
             throw new RefusedWrite(
-                    "NOGROUP the stream or its consumer group does not exist: create it with XGROUP"
-                            + " CREATE and MKSTREAM");
+                            "NOGROUP "
+                                    + use.error(
+                                            Words.shown(Database.named(key)), Words.shown(name)))
+                    .formerly(
+                            "NOGROUP the stream or its consumer group does not exist: create it"
+                                    + " with XGROUP CREATE and MKSTREAM");
         }
         return group;
     }
@@ -57,8 +79,9 @@ final class StreamGroups {
                 Bytes name = words.next();
                 Bytes start = words.next();
                 long read = entriesRead(words);
+                words.end();
                 Cell cell = existing(key, now);
-                StreamGroup group = require(keys, key, cell, name);
+                StreamGroup group = require(keys, key, cell, name, GroupUse.MANAGE);
                 StreamHeader stream = StreamHeader.of(cell);
                 group.last = startOrEnd(start, stream.last());
                 group.read = read;
@@ -83,7 +106,7 @@ final class StreamGroups {
                 Bytes consumer = words.next();
                 words.end();
                 Cell cell = existing(key, now);
-                StreamGroup group = require(keys, key, cell, name);
+                StreamGroup group = require(keys, key, cell, name, GroupUse.MANAGE);
                 if (group.consumer(consumer) != null) {
                     yield ZERO;
                 }
@@ -98,7 +121,11 @@ final class StreamGroups {
                 words.end();
                 Cell cell = existing(key, now);
                 yield new Reply.Int(
-                        removeConsumer(key, cell, require(keys, key, cell, name), consumer));
+                        removeConsumer(
+                                key,
+                                cell,
+                                require(keys, key, cell, name, GroupUse.MANAGE),
+                                consumer));
             }
             default -> throw new RefusedWrite("ERR unknown subcommand of XGROUP");
         };
@@ -108,7 +135,12 @@ final class StreamGroups {
         Cell cell = find(key, now);
         if (cell == null) {
             throw new RefusedWrite(
-                    "ERR XGROUP needs a key that exists: CREATE makes it with the option MKSTREAM");
+                            "ERR The XGROUP subcommand requires the key to exist. Note that for"
+                                    + " CREATE you may want to use the MKSTREAM option to create an"
+                                    + " empty stream automatically.")
+                    .formerly(
+                            "ERR XGROUP needs a key that exists: CREATE makes it with the option"
+                                    + " MKSTREAM");
         }
         return cell;
     }
@@ -125,16 +157,12 @@ final class StreamGroups {
         return text.equals(StreamReading.LAST) ? last : StreamId.parse(text, 0);
     }
 
-    /// `[ENTRIESREAD count]` at the end.
+    /// `[ENTRIESREAD count]`.
     private static long entriesRead(Words words) {
-        long read =
-                words.has("entriesread")
-                        ? words.atLeast(
-                                StreamHeader.UNKNOWN,
-                                "ERR value for ENTRIESREAD must be positive or -1")
-                        : StreamHeader.UNKNOWN;
-        words.end();
-        return read;
+        return words.has("entriesread")
+                ? words.integerFrom(
+                        StreamHeader.UNKNOWN, "ERR value for ENTRIESREAD must be positive or -1")
+                : StreamHeader.UNKNOWN;
     }
 
     /// `XGROUP CREATE key group id [MKSTREAM] [ENTRIESREAD count]`.
@@ -143,6 +171,8 @@ final class StreamGroups {
         Bytes start = words.next();
         boolean makesStream = words.has("mkstream");
         long read = entriesRead(words);
+        makesStream |= keys.semantics().checksEdgeArguments() && words.has("mkstream");
+        words.end();
         Cell old = makesStream ? find(key, now) : existing(key, now);
         StreamId first = start(start, old == null ? StreamId.ZERO : StreamHeader.of(old).last());
         StreamHeader stream =
@@ -150,7 +180,8 @@ final class StreamGroups {
         Cell changed = stream.withNewGroup().cell(old == null ? Cell.NEVER : old.expiryMicros());
         StreamRows rows = new StreamRows(keys, key, changed);
         if (old != null && StreamGroup.find(rows, name) != null) {
-            throw new RefusedWrite("BUSYGROUP the stream has a consumer group of this name");
+            throw new RefusedWrite("BUSYGROUP Consumer Group name already exists")
+                    .formerly("BUSYGROUP the stream has a consumer group of this name");
         }
         StreamGroup.created(rows, name, stream.groups(), first, read).save();
         keys.put(key, changed);
@@ -260,14 +291,19 @@ final class StreamGroups {
             Cell cell = find(key, now);
             if (id.equals(StreamReading.LAST)) {
                 throw new RefusedWrite(
-                        "ERR XREADGROUP has no ID $: use > for new entries, or an ID for pending"
-                                + " ones");
+                                "ERR The $ ID is meaningless in the context of XREADGROUP: you want"
+                                    + " to read the history of this consumer by specifying a proper"
+                                    + " ID, or use the > ID to get new messages. The $ ID would"
+                                    + " just return an empty result set.")
+                        .formerly(
+                                "ERR XREADGROUP has no ID $: use > for new entries, or an ID for"
+                                        + " pending ones");
             }
             StreamId after = id.equals(StreamReading.NEW) ? null : StreamId.parse(id, 0);
             Bytes name = reading.group() == null ? Bytes.EMPTY : reading.group();
             StreamGroup group = groups.get(key);
             if (group == null || cell == null) {
-                group = require(keys, key, cell, name);
+                group = require(keys, key, cell, name, GroupUse.READ);
                 groups.put(key, group);
             }
             if (cell != null) {

@@ -45,7 +45,8 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         } catch (NumberFormatException _) {
             // too large
         }
-        throw new RefusedWrite("ERR Invalid stream ID: expected <milliseconds>-<sequence>");
+        throw new RefusedWrite("ERR Invalid stream ID specified as stream command argument")
+                .formerly("ERR Invalid stream ID: expected <milliseconds>-<sequence>");
     }
 
     static StreamId read(ByteBuffer in) {

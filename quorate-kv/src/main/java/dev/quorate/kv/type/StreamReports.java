@@ -48,7 +48,9 @@ final class StreamReports {
             case "consumers" -> {
                 Bytes name = words.next();
                 words.end();
-                yield consumers(StreamGroups.require(keys, key, cell, name), clockMillis);
+                yield consumers(
+                        StreamGroups.require(keys, key, cell, name, StreamGroups.GroupUse.MANAGE),
+                        clockMillis);
             }
             default -> throw new RefusedWrite("ERR unknown subcommand of XINFO");
         };

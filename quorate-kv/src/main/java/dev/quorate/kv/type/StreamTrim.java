@@ -42,7 +42,7 @@ final class StreamTrim {
         } else if (words.has("minid")) {
             readThreshold(words, false);
         } else if (words.has("limit")) {
-            limit = words.atLeast(0, "ERR The LIMIT argument must be >= 0.");
+            limit = words.integerFrom(0, "ERR The LIMIT argument must be >= 0.");
         } else {
             return false;
         }
@@ -51,14 +51,17 @@ final class StreamTrim {
 
     private void readThreshold(Words words, boolean byLength) {
         if (isWanted()) {
-            throw new RefusedWrite("ERR syntax error, MAXLEN and MINID cannot be combined");
+            throw new RefusedWrite(
+                            "ERR syntax error, MAXLEN and MINID options at the same time are not"
+                                    + " compatible")
+                    .formerly("ERR syntax error, MAXLEN and MINID cannot be combined");
         }
         isApproximate = words.has("~");
         if (!isApproximate) {
             words.has("=");
         }
         if (byLength) {
-            entriesMax = words.atLeast(0, "ERR The MAXLEN argument must be >= 0.");
+            entriesMax = words.integerFrom(0, "ERR The MAXLEN argument must be >= 0.");
         } else {
             idMin = StreamId.parse(words.next(), 0);
         }
@@ -71,7 +74,12 @@ final class StreamTrim {
     /// Checks the options together.
     void check() {
         if (limit != NONE && !isApproximate) {
-            throw new RefusedWrite("ERR syntax error, LIMIT needs the option ~");
+            throw new RefusedWrite(
+                            "ERR syntax error, LIMIT cannot be used without "
+                                    + (isWanted()
+                                            ? "the special ~ option"
+                                            : "specifying a trimming strategy"))
+                    .formerly("ERR syntax error, LIMIT needs the option ~");
         }
     }
 

@@ -276,7 +276,7 @@ public final class Streams {
     }
 
     /// The name of a new entry: an explicit one, `*`, or `millis-*`.
-    private static StreamId newId(Bytes wanted, StreamId last, long nowMillis) {
+    private StreamId newId(Bytes wanted, StreamId last, long nowMillis) {
         String text = wanted.toUtf8();
         StreamId id;
         if (text.equals("*")) {
@@ -285,7 +285,9 @@ public final class Streams {
         } else if (text.endsWith("-*")) {
             long millis = StreamId.number(text.substring(0, text.length() - 2));
             StreamId start = new StreamId(millis, 0);
-            id = millis == last.millis() ? last.next() : start;
+            boolean isExhausted =
+                    last.sequence() == StreamId.MAX && keys.semantics().checksEdgeArguments();
+            id = millis == last.millis() && !isExhausted ? last.next() : start;
         } else {
             id = StreamId.parse(wanted, 0);
             if (id.equals(StreamId.ZERO)) {
@@ -293,7 +295,10 @@ public final class Streams {
             }
         }
         if (last.equals(StreamId.LAST)) {
-            throw new RefusedWrite("ERR the stream has had an entry with the last possible ID");
+            throw new RefusedWrite(
+                            "ERR The stream has exhausted the last possible ID, unable to add more"
+                                    + " items")
+                    .formerly("ERR the stream has had an entry with the last possible ID");
         }
         if (!id.isAfter(last)) {
             throw new RefusedWrite(
@@ -386,13 +391,16 @@ public final class Streams {
         while (words.hasMore()) {
             switch (words.option()) {
                 case "entriesadded" ->
-                        added = words.atLeast(0, "ERR entries_added must be positive");
+                        added = words.integerFrom(0, "ERR entries_added must be positive");
                 case "maxdeletedid" -> deleted = StreamId.parse(words.next(), 0);
                 default -> throw Words.syntax();
             }
         }
         if (deleted != null && deleted.isAfter(last)) {
-            throw new RefusedWrite("ERR the new last ID is smaller than MAXDELETEDID");
+            throw new RefusedWrite(
+                            "ERR The ID specified in XSETID is smaller than the provided"
+                                    + " max_deleted_entry_id")
+                    .formerly("ERR the new last ID is smaller than MAXDELETEDID");
         }
         Cell old = find(key);
         if (old == null) {
@@ -415,7 +423,10 @@ public final class Streams {
                                 + " item");
             }
             if (added != StreamHeader.UNKNOWN && added < stream.entries()) {
-                throw new RefusedWrite("ERR ENTRIESADDED is smaller than the stream's length");
+                throw new RefusedWrite(
+                                "ERR The entries_added specified in XSETID is smaller than the"
+                                        + " target stream length")
+                        .formerly("ERR ENTRIESADDED is smaller than the stream's length");
             }
         }
         StreamHeader changed =
@@ -480,7 +491,9 @@ public final class Streams {
         StreamId excluded = StreamId.parse(StreamRows.nameAfter(text, 1), missing);
         boolean isStart = missing == 0;
         if (excluded.equals(isStart ? StreamId.LAST : StreamId.ZERO)) {
-            throw new RefusedWrite("ERR invalid start or end ID for the interval");
+            throw new RefusedWrite(
+                            "ERR invalid " + (isStart ? "start" : "end") + " ID for the interval")
+                    .formerly("ERR invalid start or end ID for the interval");
         }
         return isStart ? excluded.next() : excluded.previous();
     }
@@ -494,7 +507,10 @@ public final class Streams {
             Bytes after = reading.ids().get(i);
             Cell cell = find(key);
             if (after.equals(StreamReading.NEW)) {
-                throw new RefusedWrite("ERR the ID > needs XREADGROUP");
+                throw new RefusedWrite(
+                                "ERR The > ID can be specified only when calling XREADGROUP using"
+                                        + " the GROUP <group> <consumer> option.")
+                        .formerly("ERR the ID > needs XREADGROUP");
             }
             boolean isLast = after.equals(StreamReading.LAST);
             StreamId last = isLast ? StreamId.LAST : StreamId.parse(after, 0);

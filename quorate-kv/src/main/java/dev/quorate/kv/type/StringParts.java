@@ -103,6 +103,7 @@ public final class StringParts {
     private static final long REDIS_BYTES_MAX = 1 << 29;
 
     private static final int FLOAT_BYTES_MAX = 255;
+    private static final String INFINITE = "ERR increment would produce NaN or Infinity";
     private static final String NO_FLOAT = "ERR value is not a valid float";
 
     /// Digits after the point, as in Redis.
@@ -127,7 +128,7 @@ public final class StringParts {
     private Reply increment() {
         Bytes key = words.next();
         Cell old = elements.find(key, Cell.STRING, now);
-        String sum = sum(old == null ? null : old.value(), words.next(), NO_FLOAT);
+        String sum = sum(old == null ? null : old.value(), words.next(), NO_FLOAT, INFINITE);
         put(key, old, Bytes.utf8(sum));
         return Reply.text(sum);
     }
@@ -158,11 +159,15 @@ public final class StringParts {
     ///
     /// @param old null for 0
     /// @param error if the old value is no number
-    static String sum(@Nullable Bytes old, Bytes delta, String error) {
+    /// @param infinite the error if `delta` is infinite
+    static String sum(@Nullable Bytes old, Bytes delta, String error, String infinite) {
+        if (delta.length() <= FLOAT_BYTES_MAX && Double.isInfinite(Words.real(delta, NO_FLOAT))) {
+            throw new RefusedWrite(infinite).formerly(NO_FLOAT);
+        }
         BigDecimal sum =
                 number(delta, NO_FLOAT).add(old == null ? BigDecimal.ZERO : number(old, error));
         if (Double.isInfinite(sum.doubleValue())) {
-            throw new RefusedWrite("ERR increment would produce NaN or Infinity");
+            throw new RefusedWrite(INFINITE);
         }
         BigDecimal rounded = sum.setScale(FRACTION_DIGITS, RoundingMode.HALF_EVEN);
         return rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();

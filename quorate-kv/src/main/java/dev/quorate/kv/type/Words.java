@@ -2,6 +2,7 @@ package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.types.Bytes;
 import java.util.List;
@@ -9,6 +10,9 @@ import java.util.List;
 /// Reads the arguments of a command in their order. Every method throws [RefusedWrite] if the
 /// argument is missing or invalid.
 public final class Words {
+    private static final String NO_INTEGER = "ERR value is not an integer or out of range";
+    private static final int SHOWN_BYTES_MAX = 256;
+
     private final List<Bytes> all;
     private int at = 1;
 
@@ -50,8 +54,7 @@ public final class Words {
     }
 
     long integer() {
-        return Decimal.parse(next())
-                .orElseThrow(() -> new RefusedWrite("ERR value is not an integer or out of range"));
+        return Decimal.parse(next()).orElseThrow(() -> new RefusedWrite(NO_INTEGER));
     }
 
     /// A number that is not negative.
@@ -68,6 +71,31 @@ public final class Words {
         return number;
     }
 
+    /// Like [#atLeast], with the usual error for a word that is no number.
+    long integerFrom(long least, String error) {
+        long number =
+                Decimal.parse(next())
+                        .orElseThrow(() -> new RefusedWrite(NO_INTEGER).formerly(error));
+        if (number < least) {
+            throw new RefusedWrite(error);
+        }
+        return number;
+    }
+
+    /// @param error for a word that is no number
+    long integerOr(String error) {
+        return Decimal.parse(next())
+                .orElseThrow(() -> new RefusedWrite(error).formerly(NO_INTEGER));
+    }
+
+    /// The start of a word, for the text of an error.
+    static String shown(Bytes word) {
+        return Bytes.read(word.asBuffer(), Math.min(word.length(), SHOWN_BYTES_MAX))
+                .toUtf8()
+                .replace('\r', ' ')
+                .replace('\n', ' ');
+    }
+
     /// `[COUNT count]` at the end; 1 if it is missing.
     long lastCount() {
         long count = has("count") ? atLeast(1, "ERR count should be greater than 0") : 1;
@@ -75,8 +103,15 @@ public final class Words {
         return count;
     }
 
-    double real() {
-        return real(next(), "ERR value is not a valid float");
+    /// A score or weight. Digits that a double would turn into infinity or zero are refused.
+    static double score(Bytes word, String error, Semantics semantics) {
+        double score = real(word, error);
+        if ((score == 0 || Double.isInfinite(score))
+                && semantics.checksEdgeArguments()
+                && word.toUtf8().matches("[-+0.]*+[1-9].*")) {
+            throw new RefusedWrite(error);
+        }
+        return score;
     }
 
     static double real(Bytes word, String error) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -50,6 +51,19 @@ class SemanticsGoldenTest {
 
         assertThat(pinned(actual.toString(), version))
                 .isEqualTo(pinned(Files.readString(file(version)), version));
+    }
+
+    @Test
+    void correctionsOfVersion5LeaveVersion4AsItWas() throws IOException {
+        List<String> lines =
+                Files.readAllLines(Path.of("src/test/resources/semantics-v4-edges.txt"));
+        Transcript transcript = new Transcript(ClusterVersion.V4);
+        assertThat(lines).hasSizeGreaterThan(100);
+        for (int i = 1; i < lines.size(); i += 2) {
+            assertThat("    " + transcript.apply(lines.get(i)))
+                    .as(lines.get(i))
+                    .isEqualTo(lines.get(i + 1));
+        }
     }
 
     /// The file of version 3 was made with another Lua engine, whose steps and addresses cannot be

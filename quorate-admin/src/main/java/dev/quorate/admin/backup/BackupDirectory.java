@@ -60,6 +60,9 @@ public final class BackupDirectory {
     /// database 0, and would not update its rank indexes.
     private static final String V4_FORMAT = "4";
 
+    /// Any backup at cluster version 5. Its rows would stop the replicas of earlier releases.
+    private static final String V5_FORMAT = "5";
+
     private static final String PREFIX = "vshard-";
 
     private final Path root;
@@ -352,8 +355,9 @@ public final class BackupDirectory {
         force(root.resolve(SUMS));
         Properties properties = new Properties();
         String storeFormat = clusterVersion < ClusterVersion.V4 ? FORMAT : V4_FORMAT;
+        String earlierFormat = manifest(content).isOfStore() ? storeFormat : APPLICATION_FORMAT;
         properties.setProperty(
-                "format", manifest(content).isOfStore() ? storeFormat : APPLICATION_FORMAT);
+                "format", clusterVersion < ClusterVersion.V5 ? earlierFormat : V5_FORMAT);
         properties.setProperty("id", content.id());
         properties.setProperty("cluster", content.cluster());
         properties.setProperty("keys", Long.toString(content.keys()));
@@ -395,10 +399,16 @@ public final class BackupDirectory {
 
     /// Checks that a cluster of this version can use the rows.
     void requireVersion(int clusterVersion) throws IOException {
-        if (clusterVersion < ClusterVersion.V4
-                && V4_FORMAT.equals(properties().getProperty("format"))) {
+        int needed =
+                switch (properties().getProperty("format", "")) {
+                    case V4_FORMAT -> ClusterVersion.V4;
+                    case V5_FORMAT -> ClusterVersion.V5;
+                    default -> 0;
+                };
+        if (clusterVersion < needed) {
             throw new BackupFailed(
-                    root + " needs cluster version 4: complete the rolling upgrade first");
+                    "%s needs cluster version %d: complete the rolling upgrade first"
+                            .formatted(root, needed));
         }
     }
 
@@ -440,7 +450,7 @@ public final class BackupDirectory {
         } catch (CharacterCodingException | IllegalArgumentException notText) {
             throw new BackupFailed(description + " is damaged: use another backup", notText);
         }
-        if (!List.of(FORMAT, APPLICATION_FORMAT, V4_FORMAT)
+        if (!List.of(FORMAT, APPLICATION_FORMAT, V4_FORMAT, V5_FORMAT)
                 .contains(properties.getProperty("format", ""))) {
             throw new BackupFailed(
                     "%s has format %s; this build reads formats %s to %s"
@@ -448,7 +458,7 @@ public final class BackupDirectory {
                                     description,
                                     properties.getProperty("format"),
                                     FORMAT,
-                                    V4_FORMAT));
+                                    V5_FORMAT));
         }
         String sum = properties.getProperty(DESCRIPTION_SUM);
         if (sum != null && !sum.equals(sumOf(properties))) {

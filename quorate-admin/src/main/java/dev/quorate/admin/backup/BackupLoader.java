@@ -69,6 +69,8 @@ final class BackupLoader {
         Instant moment = ArchivedMoments.meantBy(directory, typed);
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
+        ChangeWriter.requireVersion(
+                source.path().toAbsolutePath().resolveSibling(""), node.version());
         BackupDirectory.Content content = source.verified();
         source.requireVersion(node.version());
         counters.requireWanted();

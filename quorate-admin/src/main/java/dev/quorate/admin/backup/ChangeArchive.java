@@ -389,6 +389,7 @@ final class ChangeArchive implements AutoCloseable {
         for (var change = users.poll(); change != null; change = users.poll()) {
             out.writeUsers(change);
         }
+        out.recordVersion(node.version());
         out.write(round.changes(), round.untilMicros());
         if (round.mayPrecedeBackup()) {
             written(out, round.untilMicros());

@@ -5,6 +5,7 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -185,6 +186,29 @@ final class ChangeWriter implements AutoCloseable {
         append(new BytesWriter().u8(UNTIL).i64(untilMicros).finish());
         file.force(false);
         position = new ChangePosition(position.sequence(), position.file(), file.position());
+    }
+
+    /// Records that the following changes may have rows of a cluster version. The backup before
+    /// them may be of an earlier one.
+    void recordVersion(int clusterVersion) throws IOException {
+        if (clusterVersion >= ClusterVersion.V5
+                && Files.exists(position.path(backups))
+                && !Files.exists(versionFile(backups))) {
+            BackupDirectory.write(versionFile(backups), "");
+        }
+    }
+
+    /// Checks that a cluster of this version can use the archived rows.
+    static void requireVersion(Path backups, int clusterVersion) {
+        if (clusterVersion < ClusterVersion.V5 && Files.exists(versionFile(backups))) {
+            throw new BackupFailed(
+                    ChangePosition.directory(backups)
+                            + " needs cluster version 5: complete the rolling upgrade first");
+        }
+    }
+
+    private static Path versionFile(Path backups) {
+        return ChangePosition.directory(backups).resolve("writer.v5");
     }
 
     /// Stores all users after a change of one; durable with the next round.

@@ -64,15 +64,15 @@ class BackupJobsTest {
         }
         BackupDirectory files = new BackupDirectory(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
-        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V3))
-                .hasMessageContaining("needs cluster version 4");
+        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V4))
+                .hasMessageContaining("needs cluster version 5");
 
         Path properties = backup.resolve("backup.properties");
         String description = Files.readString(properties);
         Files.writeString(properties, "\uFEFF" + description.replace("\n", "\r\n"));
         assertThat(files.verified().keys()).as("saved by an editor").isEqualTo(50);
-        Files.writeString(properties, description.replace("format=4", "format=9"));
-        assertThatThrownBy(files::verified).hasMessageContaining("this build reads formats 2 to 4");
+        Files.writeString(properties, description.replace("format=5", "format=9"));
+        assertThatThrownBy(files::verified).hasMessageContaining("this build reads formats 2 to 5");
         Files.writeString(properties, description.replace("micros=1", "micros=3"));
         assertThatThrownBy(files::verified)
                 .hasMessageContaining(properties + " is missing or damaged");

@@ -1,9 +1,11 @@
 package dev.quorate.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -130,5 +132,17 @@ class ChangeFilesTest {
             }
         }
         return count;
+    }
+
+    @Test
+    void changesOfVersion5NeedThatVersion() throws Exception {
+        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+            out.recordVersion(ClusterVersion.V4);
+            ChangeWriter.requireVersion(directory, ClusterVersion.V4);
+            out.recordVersion(ClusterVersion.V5);
+        }
+        ChangeWriter.requireVersion(directory, ClusterVersion.V5);
+        assertThatThrownBy(() -> ChangeWriter.requireVersion(directory, ClusterVersion.V4))
+                .hasMessageContaining("needs cluster version 5");
     }
 }

@@ -102,10 +102,13 @@ public final class ClientSession {
     /// Whether the login is still valid. One from before a restore is not, if the restored user
     /// needs a password. May be called by any thread.
     boolean keepsLogin(AccessRules rules) {
+        if (isDisabled(rules)) {
+            return false;
+        }
         if (rules.isEnabled() && rules.hasNoPassword()) {
             restored = users.restored();
         }
-        return restored.equals(users.restored()) && !isDisabled(rules);
+        return restored.equals(users.restored());
     }
 
     /// Subscriptions of the client.

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param kind [#STRING] or that of a collection
 /// @param value a string; or, for a collection, its stamp and number of elements, which have their
-///   own rows; for a list also the position of the first one, and for a stream its header
+///   own rows; for a list also the position of the first one, for a stream its header, and for a
+///   small hash its [FieldOrder]
 /// @param expiryMicros log time at which the key expires; [#NEVER] for none
 public record Cell(byte kind, Bytes value, long expiryMicros) {
     public static final long NEVER = Long.MAX_VALUE;
@@ -28,7 +29,7 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
                     .toList();
 
     private static final int HEADER_BYTES = 9;
-    private static final int COLLECTION_BYTES = 2 * Long.BYTES;
+    static final int COLLECTION_BYTES = 2 * Long.BYTES;
     private static final int LIST_BYTES = 3 * Long.BYTES;
 
     /// The header of a stream: four numbers, and three entry ids of two numbers each.
@@ -180,7 +181,16 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
         return valueBytes >= 0
                 && switch (row.at(0)) {
                     case STRING -> true;
-                    case HASH, SET, SORTED_SET -> valueBytes == COLLECTION_BYTES;
+                    case HASH ->
+                            valueBytes == COLLECTION_BYTES
+                                    || (valueBytes > COLLECTION_BYTES
+                                            && valueBytes - COLLECTION_BYTES
+                                                    == Integer.BYTES
+                                                            * row.asBuffer()
+                                                                    .getLong(
+                                                                            HEADER_BYTES
+                                                                                    + Long.BYTES));
+                    case SET, SORTED_SET -> valueBytes == COLLECTION_BYTES;
                     case LIST -> valueBytes == LIST_BYTES;
                     case STREAM -> valueBytes == STREAM_BYTES;
                     default -> false;

@@ -95,6 +95,11 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V5;
     }
 
+    /// Whether a new hash records the order in which its fields are added.
+    public boolean ordersFields() {
+        return version >= ClusterVersion.V5;
+    }
+
     /// Whether small sets of integers are returned in numeric order.
     public boolean ordersIntegerSets() {
         return version >= ClusterVersion.V5;

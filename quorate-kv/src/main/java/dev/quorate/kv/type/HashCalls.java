@@ -7,6 +7,7 @@ import static dev.quorate.types.ClusterVersion.V2;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.FieldOrder;
 import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
@@ -70,7 +71,7 @@ public final class HashCalls {
             index.added(name);
         }
         index.save();
-        keys.put(key, hash.ofSize(hash.fields() + (present == null ? 1 : 0)));
+        keys.put(key, present == null ? FieldOrder.added(hash, name, keys.semantics()) : hash);
         return Reply.text(sum);
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.FieldOrder;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
@@ -38,14 +39,19 @@ public final class HashPages {
             return Elements.WRONG_TYPE;
         }
         List<Reply> found = new ArrayList<>();
-        long next = hash == null ? 0 : visit(page, hash, found);
-        return Reply.list(Reply.text(Long.toString(next)), new Reply.Sequence(found));
+        List<Bytes> names = new ArrayList<>();
+        long next = hash == null ? 0 : visit(page, hash, names, found);
+        return Reply.list(
+                Reply.text(Long.toString(next)),
+                new Reply.Sequence(hash == null ? found : FieldOrder.sorted(hash, names, found)));
     }
 
     /// Collects the fields of a page.
     ///
     /// @return the next cursor; 0 at the end
-    private long visit(KvQuery.HashPage page, Cell hash, List<Reply> found) {
+    private long visit(KvQuery.HashPage page, Cell hash, List<Bytes> names, List<Reply> found) {
+        // as in Redis, a small hash comes at once
+        long rowsMax = FieldOrder.isIn(hash) ? FieldOrder.FIELDS_MAX : page.rowsMax();
         Glob glob = page.pattern().isEmpty() ? null : new Glob(page.pattern());
         long[] bytes = {0};
         int[] rows = {0};
@@ -64,6 +70,7 @@ public final class HashPages {
                     }
                     keys.work().bytes((long) page.pattern().length() * name.length());
                     if (glob == null || glob.matches(name)) {
+                        names.add(name);
                         found.add(new Reply.Bulk(name));
                         bytes[0] += name.length();
                         if (!page.namesOnly()) {
@@ -72,7 +79,7 @@ public final class HashPages {
                         }
                     }
                     last[0] = name;
-                    isFull[0] = ++rows[0] >= page.rowsMax() || bytes[0] >= PAGE_BYTES;
+                    isFull[0] = ++rows[0] >= rowsMax || bytes[0] >= PAGE_BYTES;
                     return true;
                 });
         if (next[0] == null) {

@@ -6,6 +6,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.FieldOrder;
 import dev.quorate.kv.keyspace.IndexUpdate;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
@@ -34,7 +35,7 @@ public final class Hashes {
         }
         Cell hash = old == null ? Cell.hash(keys.newStamp(set.key(), now), 0, Cell.NEVER) : old;
         IndexUpdate index = new IndexUpdate(keys, set.key(), hash);
-        long added = 0;
+        Cell changed = hash;
         for (int i = 0; i < set.namesAndValues().size(); i += 2) {
             Bytes name = set.namesAndValues().get(i);
             boolean exists = keys.field(set.key(), hash, name) != null;
@@ -43,13 +44,15 @@ public final class Hashes {
             }
             if (!exists) {
                 index.added(name);
-                added++;
+                changed = FieldOrder.added(changed, name, keys.semantics());
             }
             keys.putField(set.key(), hash, name, set.namesAndValues().get(i + 1));
         }
         index.save();
-        put(set.key(), hash, hash.fields() + added);
-        return set.answer() == KvWrite.Answer.OK ? Reply.OK : new Reply.Int(added);
+        keys.put(set.key(), changed);
+        return set.answer() == KvWrite.Answer.OK
+                ? Reply.OK
+                : new Reply.Int(changed.fields() - hash.fields());
     }
 
     public Reply delete(Bytes key, List<Bytes> names, long now) {
@@ -59,11 +62,13 @@ public final class Hashes {
             return hash == null ? new Reply.Int(0) : Elements.WRONG_TYPE;
         }
         IndexUpdate index = new IndexUpdate(keys, key, hash);
+        Cell changed = hash;
         long removed = 0;
         for (Bytes name : names) {
             if (keys.field(key, hash, name) != null) {
                 keys.removeField(key, hash, name);
                 index.removed(name);
+                changed = FieldOrder.removed(changed, name);
                 removed++;
             }
         }
@@ -71,7 +76,7 @@ public final class Hashes {
         if (removed == hash.fields()) {
             keys.remove(key);
         } else if (removed > 0) {
-            put(key, hash, hash.fields() - removed);
+            keys.put(key, changed);
         }
         return new Reply.Int(removed);
     }
@@ -99,12 +104,12 @@ public final class Hashes {
             index.added(increment.name());
         }
         index.save();
-        put(increment.key(), hash, hash.fields() + (present == null ? 1 : 0));
+        keys.put(
+                increment.key(),
+                present == null
+                        ? FieldOrder.added(hash, increment.name(), keys.semantics())
+                        : hash);
         return new Reply.Int(sum);
-    }
-
-    private void put(Bytes key, Cell hash, long fields) {
-        keys.put(key, Cell.hash(hash.stamp(), fields, hash.expiryMicros()));
     }
 
     public Reply fields(KvQuery.Fields query, long logMicros) {
@@ -140,28 +145,32 @@ public final class Hashes {
         if (form == KvQuery.HashForm.COUNT) {
             return new Reply.Int(hash == null ? 0 : hash.fields());
         }
-        List<Reply> found = new ArrayList<>();
-        if (hash != null && !collect(key, hash, form, found)) {
-            throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
-        }
+        List<Reply> found = hash == null ? List.of() : collect(key, hash, form);
         return form == KvQuery.HashForm.ALL
                 ? new Reply.Dictionary(found)
                 : new Reply.Sequence(found);
     }
 
-    /// Returns false if the fields are too large for an answer.
-    private boolean collect(Bytes key, Cell hash, KvQuery.HashForm form, List<Reply> found) {
+    private List<Reply> collect(Bytes key, Cell hash, KvQuery.HashForm form) {
+        List<Bytes> names = new ArrayList<>();
+        List<Reply> found = new ArrayList<>();
         long[] bytes = {0};
         keys.visitFields(
                 key,
                 hash,
                 Bytes.EMPTY,
                 (name, value) -> {
+                    if (FieldOrder.isIn(hash)) {
+                        names.add(name);
+                    }
                     add(form == KvQuery.HashForm.VALUES ? null : name, found, bytes);
                     add(form == KvQuery.HashForm.NAMES ? null : value, found, bytes);
                     return bytes[0] <= keys.semantics().replyBytesMax();
                 });
-        return bytes[0] <= keys.semantics().replyBytesMax();
+        if (bytes[0] > keys.semantics().replyBytesMax()) {
+            throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
+        }
+        return FieldOrder.sorted(hash, names, found);
     }
 
     private static void add(@Nullable Bytes item, List<Reply> found, long[] bytes) {

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -96,5 +99,54 @@ class EdgeRepliesTest {
         assertThat(client.call("CLIENT LIST")).containsPattern(" idle=[0-9]+ ");
         client.call("CONFIG RESETSTAT");
         assertThat(client.call("INFO errorstats")).doesNotContain("errorstat_");
+    }
+
+    @Test
+    void smallHashesKeepTheOrderOfInsertion() throws IOException {
+        Map<String, Integer> model = new LinkedHashMap<>();
+        Random random = new Random(1);
+        client.call("HSET h last 0");
+        model.put("last", 0);
+        for (int i = 0; i < 200; i++) {
+            // a node may still write entries of the earlier version
+            running.cluster().version(i % 5 == 0 ? ClusterVersion.V4 : ClusterVersion.V5);
+            String name = "f" + random.nextInt(20);
+            switch (random.nextInt(4)) {
+                case 0 -> {
+                    client.call("HDEL h " + name + " " + name);
+                    model.remove(name);
+                }
+                case 1 -> {
+                    client.call("HSET h " + name + " 0 " + name + " 1");
+                    model.put(name, 1);
+                }
+                default -> {
+                    client.call((i % 2 == 0 ? "HINCRBY h " : "HINCRBYFLOAT h ") + name + " 1");
+                    model.merge(name, 1, Integer::sum);
+                }
+            }
+            assertThat(client.call("HKEYS h")).isEqualTo(model.keySet().toString());
+        }
+        client.call("RENAME h moved");
+        running.cluster().reopen();
+        client.callWith("RESTORE", "h", "0", client.call("DUMP moved"));
+        assertThat(client.call("HVALS h")).isEqualTo(model.values().toString());
+        assertThat(client.call("HSCAN h 0 COUNT 1 NOVALUES"))
+                .isEqualTo("[0, " + model.keySet() + "]");
+    }
+
+    @Test
+    void oldAndLargeHashesAreOrderedByName() throws IOException {
+        running.cluster().version(ClusterVersion.V4);
+        client.call("HSET old z 1 m 1");
+        running.cluster().version(ClusterVersion.V5);
+        client.call("HSET old a 1");
+        assertThat(client.call("HKEYS old")).isEqualTo("[a, m, z]");
+        for (int i = 0; i < 128; i++) {
+            client.call("HSET large " + (999 - i) + " 1");
+        }
+        assertThat(client.call("HKEYS large")).startsWith("[999, 998,");
+        client.call("HSET large a 1");
+        assertThat(client.call("HKEYS large")).startsWith("[872, 873,");
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.state.TestMachine;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -173,7 +174,7 @@ class HashesTest {
             TestMachine batches = new TestMachine();
             List<Command> batch = new ArrayList<>();
             for (KvWrite write : writes) {
-                batch.add(batches.next(WriteCodec.encode(write)));
+                batch.add(batches.next(WriteCodec.encode(write, ClusterVersion.LATEST)));
                 if (random.nextInt(4) == 0) {
                     batches.machine.apply(batch);
                     batch.clear();

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
@@ -293,6 +294,29 @@ abstract class RedisClientCases {
                                 jedis.aclGetUser("shared").getKeys().split(" ", -1).length
                                         == changes * running.size());
             }
+        }
+    }
+
+    @Test
+    void aChangeOfAUserIsInForceOnAllNodesWhenItIsAcknowledged() {
+        List<Jedis> nodes =
+                dev.ready().nodes().stream()
+                        .map(node ->
+                                new Jedis(
+                                        HostAndPort.from(node.plain()),
+                                        DefaultJedisClientConfig.builder()
+                                                .timeoutMillis((int) ANSWER_TIMEOUT.toMillis())
+                                                .build()))
+                        .toList();
+        try {
+            for (int i = 0; i < 30; i++) {
+                nodes.get(i % nodes.size()).aclSetUser("revoked", "resetkeys", "~" + i);
+                for (Jedis node : nodes) {
+                    assertThat(node.aclGetUser("revoked").getKeys()).isEqualTo("~" + i);
+                }
+            }
+        } finally {
+            nodes.forEach(Jedis::close);
         }
     }
 

@@ -1,4 +1,5 @@
 package dev.quorate.kvsim;
+import dev.quorate.types.ClusterVersion;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,14 +43,18 @@ final class RedisModel {
                     StandardCharsets.ISO_8859_1);
 
     /// The content of a key. Items of hashes, sorted sets and streams are `name,value`.
-    record Value(List<String> items, long expiryMicros) {}
+    ///
+/// @param isInOrder whether it is a hash that returns its fields in the order of insertion
+record Value(List<String> items, long expiryMicros, boolean isInOrder) { Value(List<String> items, long expiryMicros) { this(items, expiryMicros, /* isInOrder= */ false); } }
 
     private final Map<String, Value> keys;
-    private final long nowMicros;
+    private final long nowMicros; private final boolean hasRedisOrders;
 
     /// @param keys changed by writes; expired keys remain in it, and are ignored
-    RedisModel(Map<String, Value> keys, long nowMicros) {
-        this.keys = keys;
+    RedisModel(Map<String, Value> keys, long nowMicros) { this(keys, nowMicros, ClusterVersion.LATEST); }
+
+/// The same for a log entry of a cluster version.
+RedisModel(Map<String, Value> keys, long nowMicros, int version) { this.hasRedisOrders = version >= ClusterVersion.V5; this.keys = keys;
         this.nowMicros = nowMicros;
     }
 
@@ -96,7 +101,7 @@ final class RedisModel {
             case "del" -> count(old != null && keys.remove(key) != null);
             case "pexpire" -> {
                 if (old != null) {
-                    keys.put(key, new Value(old.items(), after(arguments.getFirst())));
+                    keys.put(key, new Value(old.items(), after(arguments.getFirst()), old.isInOrder()));
                 }
                 yield count(old != null);
             }
@@ -129,21 +134,18 @@ final class RedisModel {
             case "restore" -> restore(key, arguments);
             case "blpop", "mget", "mset", "msetnx", "unlink", "copy", "pfcount", "pfmerge" ->
                     onKeys(name, words.subList(1, words.size()));
-            default -> {
-                List<String> before = old == null ? List.of() : old.items();
-                List<String> items = new ArrayList<>(before);
-                String reply = onItems(name, items, arguments);
-                if (items.isEmpty() && old != null) {
-                    keys.remove(key);
-                } else if (!items.equals(before)) {
-                    keys.put(
-                            key,
-                            new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros()));
-                }
-                yield reply;
-            }
-        };
-    }
+            default -> onValue(name, key, arguments); }; }
+
+private String onValue(String name, String key, List<String> arguments) {
+Value old = live(key);
+List<String> before = old == null ? List.of() : old.items();
+List<String> items = new ArrayList<>(before);
+if (name.equals("smembers") && hasRedisOrders && items.size() <= 512 && items.stream().allMatch(item -> item.matches("[0-9]+"))) { items.sort(Comparator.comparingLong(Long::parseLong)); return array(items); }
+String reply = onItems(name, items, arguments);
+boolean isInOrder = items.size() <= 128 && (old == null ? hasRedisOrders && name.equals("hset") : old.isInOrder());
+if (name.equals("hset") && !isInOrder) { Collections.sort(items); }
+if (items.isEmpty() && old != null) { keys.remove(key); } else if (!items.equals(before)) { keys.put(key, new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros(), isInOrder)); }
+return reply; }
 
     private String restore(String key, List<String> arguments) {
         if (live(key) != null && !arguments.contains("replace")) {
@@ -292,7 +294,7 @@ final class RedisModel {
         return switch (name) {
             case "hset" -> put(items, arguments.get(0), arguments.get(1));
             case "zadd" -> {
-                String added = put(items, arguments.get(1), arguments.get(0));
+                String added = put(items, arguments.get(1), arguments.get(0)); Collections.sort(items);
                 items.sort(Comparator.comparingLong(item -> Long.parseLong(valueOf(item))));
                 yield added;
             }
@@ -326,10 +328,7 @@ final class RedisModel {
     }
 
     private static String put(List<String> items, String name, String value) {
-        boolean isNew = !items.removeIf(item -> nameOf(item).equals(name));
-        items.add(name + "," + value);
-        Collections.sort(items);
-        return count(isNew);
+        int at = items.stream().map(RedisModel::nameOf).toList().indexOf(name); if (at < 0) { items.add(name + "," + value); } else { items.set(at, name + "," + value); } return count(at < 0);
     }
 
     private static String nameOf(String item) {

@@ -189,7 +189,7 @@ final class StoreOracle implements StoreMachine.Observer {
                 && KvStateMachine.stepOf(command.command()) == null) {
             writesOf(WriteCodec.decode(command.command()), result).stream()
                     .filter(StoreOracle::usesKeys)
-                    .forEach(write -> written(group, byDigest(write), command.stampMicros()));
+                    .forEach(write -> written(group, byDigest(write), command));
         }
     }
 
@@ -245,7 +245,8 @@ final class StoreOracle implements StoreMachine.Observer {
                                 call.permissions()));
     }
 
-    private void written(GroupId group, KvWrite write, long stampMicros) {
+    private void written(GroupId group, KvWrite write, StateMachine.Command entry) { long stampMicros = entry.stampMicros(); int version = WriteCodec.semanticsOf(entry.command());
+
         // a deposed leader that survives has entries that the lost replicas had replaced
         Sent sent = open.getOrDefault(write, isRecovering ? everSent.get(write) : null);
         if (sent != null) {
@@ -256,7 +257,7 @@ final class StoreOracle implements StoreMachine.Observer {
                             stampMicros,
                             keys ->
                                     sent.expected =
-                                            new RedisModel(keys, stampMicros)
+                                            new RedisModel(keys, stampMicros, version)
                                                     .execute(sent.call.commands())));
             sent.version = history(sent.call.vshard()).version();
             if (mayRunAgain(sent)) {

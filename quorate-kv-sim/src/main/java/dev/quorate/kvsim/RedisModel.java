@@ -1,6 +1,6 @@
 package dev.quorate.kvsim;
-import dev.quorate.types.ClusterVersion;
 
+import dev.quorate.types.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,17 +44,26 @@ final class RedisModel {
 
     /// The content of a key. Items of hashes, sorted sets and streams are `name,value`.
     ///
-/// @param isInOrder whether it is a hash that returns its fields in the order of insertion
-record Value(List<String> items, long expiryMicros, boolean isInOrder) { Value(List<String> items, long expiryMicros) { this(items, expiryMicros, /* isInOrder= */ false); } }
+    /// @param isInOrder whether it is a hash that returns its fields in the order of insertion
+    record Value(List<String> items, long expiryMicros, boolean isInOrder) {
+        Value(List<String> items, long expiryMicros) {
+            this(items, expiryMicros, /* isInOrder= */ false);
+        }
+    }
 
     private final Map<String, Value> keys;
-    private final long nowMicros; private final boolean hasRedisOrders;
+    private final long nowMicros;
+    private final boolean hasRedisOrders;
 
     /// @param keys changed by writes; expired keys remain in it, and are ignored
-    RedisModel(Map<String, Value> keys, long nowMicros) { this(keys, nowMicros, ClusterVersion.LATEST); }
+    RedisModel(Map<String, Value> keys, long nowMicros) {
+        this(keys, nowMicros, ClusterVersion.LATEST);
+    }
 
-/// The same for a log entry of a cluster version.
-RedisModel(Map<String, Value> keys, long nowMicros, int version) { this.hasRedisOrders = version >= ClusterVersion.V5; this.keys = keys;
+    /// The same for a log entry of a cluster version.
+    RedisModel(Map<String, Value> keys, long nowMicros, int version) {
+        this.hasRedisOrders = version >= ClusterVersion.V5;
+        this.keys = keys;
         this.nowMicros = nowMicros;
     }
 
@@ -101,7 +110,9 @@ RedisModel(Map<String, Value> keys, long nowMicros, int version) { this.hasRedis
             case "del" -> count(old != null && keys.remove(key) != null);
             case "pexpire" -> {
                 if (old != null) {
-                    keys.put(key, new Value(old.items(), after(arguments.getFirst()), old.isInOrder()));
+                    keys.put(
+                            key,
+                            new Value(old.items(), after(arguments.getFirst()), old.isInOrder()));
                 }
                 yield count(old != null);
             }
@@ -134,18 +145,37 @@ RedisModel(Map<String, Value> keys, long nowMicros, int version) { this.hasRedis
             case "restore" -> restore(key, arguments);
             case "blpop", "mget", "mset", "msetnx", "unlink", "copy", "pfcount", "pfmerge" ->
                     onKeys(name, words.subList(1, words.size()));
-            default -> onValue(name, key, arguments); }; }
+            default -> onValue(name, key, arguments);
+        };
+    }
 
-private String onValue(String name, String key, List<String> arguments) {
-Value old = live(key);
-List<String> before = old == null ? List.of() : old.items();
-List<String> items = new ArrayList<>(before);
-if (name.equals("smembers") && hasRedisOrders && items.size() <= 512 && items.stream().allMatch(item -> item.matches("[0-9]+"))) { items.sort(Comparator.comparingLong(Long::parseLong)); return array(items); }
-String reply = onItems(name, items, arguments);
-boolean isInOrder = items.size() <= 128 && (old == null ? hasRedisOrders && name.equals("hset") : old.isInOrder());
-if (name.equals("hset") && !isInOrder) { Collections.sort(items); }
-if (items.isEmpty() && old != null) { keys.remove(key); } else if (!items.equals(before)) { keys.put(key, new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros(), isInOrder)); }
-return reply; }
+    private String onValue(String name, String key, List<String> arguments) {
+        Value old = live(key);
+        List<String> before = old == null ? List.of() : old.items();
+        List<String> items = new ArrayList<>(before);
+        if (name.equals("smembers")
+                && hasRedisOrders
+                && items.size() <= 512
+                && items.stream().allMatch(item -> item.matches("[0-9]+"))) {
+            items.sort(Comparator.comparingLong(Long::parseLong));
+            return array(items);
+        }
+        String reply = onItems(name, items, arguments);
+        boolean isInOrder =
+                items.size() <= 128
+                        && (old == null ? hasRedisOrders && name.equals("hset") : old.isInOrder());
+        if (name.equals("hset") && !isInOrder) {
+            Collections.sort(items);
+        }
+        if (items.isEmpty() && old != null) {
+            keys.remove(key);
+        } else if (!items.equals(before)) {
+            keys.put(
+                    key,
+                    new Value(items, old == null ? Long.MAX_VALUE : old.expiryMicros(), isInOrder));
+        }
+        return reply;
+    }
 
     private String restore(String key, List<String> arguments) {
         if (live(key) != null && !arguments.contains("replace")) {
@@ -294,7 +324,8 @@ return reply; }
         return switch (name) {
             case "hset" -> put(items, arguments.get(0), arguments.get(1));
             case "zadd" -> {
-                String added = put(items, arguments.get(1), arguments.get(0)); Collections.sort(items);
+                String added = put(items, arguments.get(1), arguments.get(0));
+                Collections.sort(items);
                 items.sort(Comparator.comparingLong(item -> Long.parseLong(valueOf(item))));
                 yield added;
             }
@@ -328,7 +359,13 @@ return reply; }
     }
 
     private static String put(List<String> items, String name, String value) {
-        int at = items.stream().map(RedisModel::nameOf).toList().indexOf(name); if (at < 0) { items.add(name + "," + value); } else { items.set(at, name + "," + value); } return count(at < 0);
+        int at = items.stream().map(RedisModel::nameOf).toList().indexOf(name);
+        if (at < 0) {
+            items.add(name + "," + value);
+        } else {
+            items.set(at, name + "," + value);
+        }
+        return count(at < 0);
     }
 
     private static String nameOf(String item) {

@@ -245,7 +245,9 @@ final class StoreOracle implements StoreMachine.Observer {
                                 call.permissions()));
     }
 
-    private void written(GroupId group, KvWrite write, StateMachine.Command entry) { long stampMicros = entry.stampMicros(); int version = WriteCodec.semanticsOf(entry.command());
+    private void written(GroupId group, KvWrite write, StateMachine.Command entry) {
+        long stampMicros = entry.stampMicros();
+        int version = WriteCodec.semanticsOf(entry.command());
 
         // a deposed leader that survives has entries that the lost replicas had replaced
         Sent sent = open.getOrDefault(write, isRecovering ? everSent.get(write) : null);

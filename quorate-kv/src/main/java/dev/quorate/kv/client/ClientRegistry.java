@@ -122,8 +122,8 @@ public final class ClientRegistry {
         connected.keySet().forEach(this::checkRights);
     }
 
-    /// Disconnects a client whose user was deleted or disabled, or may not receive all of its
-    /// messages now. Ends a waiting command that has lost a right.
+    /// Disconnects a client whose user was deleted, or may not receive all of its messages now.
+    /// Ends a waiting command that has lost a right.
     public void checkRights(ClientSession session) {
         AccessRules rules = users.find(session.user());
         boolean mayStay =

@@ -40,7 +40,7 @@ public final class ClientSession {
     private volatile @Nullable Predicate<Reply> blocked;
     private UnaryOperator<Reply> replyMapping = UnaryOperator.identity();
     private @Nullable Permit permit;
-    private volatile boolean outlastsDisabling = true;
+
     private volatile @Nullable Permit blockedPermit;
     private boolean readOnly;
     private boolean repliesOff;
@@ -75,18 +75,6 @@ public final class ClientSession {
     public void admit() {
         restored = users.restored();
         user = users.initial();
-        outlastsDisabling = false;
-    }
-
-    /// Sets whether the client itself disables its user. Then it stays logged in, and can undo
-    /// that.
-    public void disablesItself(boolean does) {
-        outlastsDisabling = does;
-    }
-
-    /// Whether the login has ended because its user is disabled. Before [#admit] there is none.
-    boolean isDisabled(AccessRules rules) {
-        return !rules.isEnabled() && !outlastsDisabling;
     }
 
     /// The rights that the present request needs; null for none.
@@ -102,9 +90,6 @@ public final class ClientSession {
     /// Whether the login is still valid. One from before a restore is not, if the restored user
     /// needs a password. May be called by any thread.
     boolean keepsLogin(AccessRules rules) {
-        if (isDisabled(rules)) {
-            return false;
-        }
         if (rules.isEnabled() && rules.hasNoPassword()) {
             restored = users.restored();
         }
@@ -427,7 +412,6 @@ public final class ClientSession {
         users.logIn(wanted, password, this);
         restored = seen;
         user = wanted;
-        outlastsDisabling = false;
     }
 
     public static RefusedException unknownSubcommand(String command, Bytes name) {

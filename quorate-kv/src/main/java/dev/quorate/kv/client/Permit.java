@@ -23,7 +23,6 @@ public record Permit(
         Users users,
         long revision,
         String user,
-        boolean wasEnabled,
         CommandSpec spec,
         List<Bytes> request,
         @Nullable Permit earlier) {
@@ -39,7 +38,7 @@ public record Permit(
             return null;
         }
         AccessRules now = users.find(user);
-        if (now == null || (wasEnabled && !now.isEnabled())) {
+        if (now == null) {
             return Users.notLoggedIn().reply();
         }
         try {

@@ -176,19 +176,8 @@ public final class Users {
         try {
             check(client.user(), spec, request);
             if (!spec.has(CommandFlag.NO_AUTH)) {
-                AccessRules rules = users.get(client.user());
-                if (rules == null || client.isDisabled(rules)) {
-                    throw notLoggedIn();
-                }
-                client.permit(
-                        new Permit(
-                                this,
-                                seen,
-                                client.user(),
-                                rules.isEnabled(),
-                                spec,
-                                request,
-                                earlier));
+
+                client.permit(new Permit(this, seen, client.user(), spec, request, earlier));
             }
         } catch (RefusedException refused) {
             if (refused.denial() != null) {
@@ -303,7 +292,6 @@ public final class Users {
     ///
     /// @return whether it existed
     public boolean delete(String name) throws RefusedException {
-
         return !update(name, _ -> "").isEmpty();
     }
 }

@@ -80,27 +80,15 @@ final class AclCommands {
                     checkNames(rule);
                     checkEncoding(rule);
                 }
-                yield blocking(() -> setUser(session, rest.getFirst().toUtf8(), rules));
+                yield blocking(() -> setUser(rest.getFirst().toUtf8(), rules));
             }
             case "deluser" -> blocking(() -> deleteUsers(rest));
             default -> new Plan.Answer(answer(subcommand, session, request, rest));
         };
     }
 
-    private Reply setUser(ClientSession session, String name, List<String> rules)
-            throws RefusedException {
-        boolean isOwn = name.equals(session.user());
-        if (isOwn) {
-            session.disablesItself(true);
-        }
-        try {
-            users.change(name, rules);
-        } finally {
-            AccessRules now = users.find(name);
-            if (isOwn && now != null && now.isEnabled()) {
-                session.disablesItself(false);
-            }
-        }
+    private Reply setUser(String name, List<String> rules) throws RefusedException {
+        users.change(name, rules);
         clients.enforceUsers();
         return Reply.OK;
     }

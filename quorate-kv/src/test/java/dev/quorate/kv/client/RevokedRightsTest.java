@@ -165,13 +165,7 @@ class RevokedRightsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "SUBSCRIBE c, -subscribe",
-        "PSUBSCRIBE c*, -@pubsub",
-        "SSUBSCRIBE c, -@all",
-        "SUBSCRIBE c, off",
-        "MULTI, off"
-    })
+    @CsvSource({"SUBSCRIBE c, -subscribe", "PSUBSCRIBE c*, -@pubsub", "SSUBSCRIBE c, -@all"})
     void theConnectionIsClosed(String command, String rule) throws IOException {
         user.call(command);
         admin.call("ACL SETUSER u " + rule);
@@ -179,11 +173,12 @@ class RevokedRightsTest {
     }
 
     @Test
-    void aClientThatDisablesItsOwnUserCanUndoThat() throws IOException {
-        assertThat(admin.call("ACL SETUSER default off")).isEqualTo("+OK");
-        assertThat(admin.call("ACL SETUSER default on")).isEqualTo("+OK");
-        user.call("ACL SETUSER default off");
-        assertThat(admin.ended()).isTrue();
+    void asInRedisDisablingAUserRefusesOnlyNewLogins() throws IOException {
+        admin.call("ACL SETUSER u off");
+        assertThat(user.call("SET a 1")).isEqualTo("+OK");
+        assertThat(admin.call("AUTH u any")).startsWith("-WRONGPASS");
+        admin.call("ACL SETUSER u -@all");
+        assertThat(user.call("SET a 1")).startsWith("-NOPERM");
     }
 
     @ParameterizedTest

@@ -47,9 +47,8 @@
     <datasketches.version>9.1.0</datasketches.version>
     <duckdb.version>1.5.6.0</duckdb.version>
     <errorprone.version>2.52.0</errorprone.version>
-    <helidon.version>4.5.0</helidon.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.0</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <japicmp.version>0.24.2</japicmp.version>
     <jctools.version>4.0.5</jctools.version>
     <jedis.version>6.0.0</jedis.version>
@@ -58,7 +57,7 @@
     <jts.version>1.20.0</jts.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <lucene.version>10.6.0</lucene.version>
     <micrometer.version>1.16.9</micrometer.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -115,7 +114,6 @@
       <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j.version}</version></dependency>
-      <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version>
         <exclusions>
           <!-- only traces are exported, and with the HTTP client of the JDK -->

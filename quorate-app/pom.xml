@@ -115,6 +115,13 @@
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- the HTTP server of earlier releases, which tests run on loopback; it is in no package -->
+      <groupId>io.helidon.webserver</groupId>
+      <artifactId>helidon-webserver</artifactId>
+      <version>4.5.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -132,6 +139,15 @@
                 <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>1.5.1</version></artifactItem>
                 <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>1.5.1</version></artifactItem>
               </artifactItems>
+              <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>released-http-server</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeGroupIds>io.helidon</includeGroupIds>
               <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
             </configuration>
           </execution>

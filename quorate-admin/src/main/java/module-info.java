@@ -5,9 +5,12 @@ import org.jspecify.annotations.NullMarked;
 module dev.quorate.admin {
     requires transitive dev.quorate.node;
     requires transitive micrometer.core;
-    requires io.helidon.common.configurable;
-    requires io.helidon.common.pki;
-    requires io.helidon.webserver;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.codec.http;
+    requires io.netty.common;
+    requires io.netty.handler;
+    requires io.netty.transport;
     requires java.net.http;
     requires jdk.management;
     requires org.slf4j;

@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import dev.quorate.admin.http.HttpService;
 import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.AdminAccess;
@@ -34,7 +35,6 @@ import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
-import io.helidon.webserver.http.HttpService;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;

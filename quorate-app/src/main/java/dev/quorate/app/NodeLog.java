@@ -44,7 +44,6 @@ public final class NodeLog {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
         context.getLogger("io.netty").setLevel(Level.WARN);
-        context.getLogger("io.helidon").setLevel(Level.WARN);
         root.addAppender(file(context, directory, "node.log"));
         context.getLogger(AdminAccess.AUDIT).addAppender(file(context, directory, "audit.log"));
         if (terminal) {

@@ -109,13 +109,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyAdminUsesHelidonAndMicrometer() {
+    void onlyAdminUsesTheHttpCodecAndMicrometer() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("dev.quorate.admin..", "dev.quorate.examples..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.helidon..", "io.micrometer..")
+                .resideInAnyPackage("io.netty.handler.codec.http..", "io.micrometer..")
                 .check(ALL);
     }
 

@@ -1,15 +1,9 @@
 package dev.quorate.admin.http;
 
+import java.security.Principal;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRoute.Trait;
 import dev.quorate.admin.http.SecurityDocument.Problem;
-import io.helidon.common.socket.PeerInfo;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Method;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Filter;
-import io.helidon.webserver.http.FilterChain;
-import io.helidon.webserver.http.RoutingRequest;
-import io.helidon.webserver.http.RoutingResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -25,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// Health checks and metrics need no credential. Requests from this machine may read, and transfer
 /// leadership, without one. All others need the node's [AdminToken] or a user with the [AdminRole]
 /// for it.
-public final class AdminAccess implements Filter {
+public final class AdminAccess  {
     /// Name of the log of changes.
     public static final String AUDIT = "quorate.audit";
 
@@ -76,52 +70,56 @@ public final class AdminAccess implements Filter {
         return new AdminAccess(token, users, isLocal, host, audit);
     }
 
-    @Override
-    public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
-        Method method = request.prologue().method();
-        String path = request.path().path();
+    /// The client of a connection.
+///
+/// @param subject of its verified certificate; null without one
+record HttpPeer(SocketAddress remote, SocketAddress local, @Nullable Principal subject) {}
+
+/// Runs the route of a request if that is allowed. The request is complete, so a client cannot
+/// keep a revoked right by delaying the body.
+void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerResponse response) {
+        String method = request.method();
+        String path = request.path();
         String shownPath = shownPath(request);
-        boolean isGet = method.equals(Method.GET) || method.equals(Method.HEAD);
-        AdminRoute<?, ?> route = AdminApi.find(isGet ? "GET" : method.text(), path);
+        boolean isGet = method.equals("GET") || method.equals("HEAD");
+        AdminRoute<?, ?> route = AdminApi.find(isGet ? "GET" : method, path);
         // without a route: a file of the console, or status 404
         AdminRole otherwise = isGet ? AdminRole.VIEWER : AdminRole.ADMIN;
         AdminRole needed = route == null ? otherwise : route.role();
         List<Trait> traits = route == null ? List.of() : route.traits();
         boolean isReading = needed == AdminRole.VIEWER;
         // without a credential, other hosts must not cause traffic on the links
-        boolean isForwarded = request.query().contains(ForwardingService.PARAMETER);
-        if (isReading && ((traits.contains(Trait.OPEN) && !isForwarded) || isLocal(request))) {
-            chain.proceed();
+        boolean isForwarded = request.parameter(ForwardingService.PARAMETER).isPresent();
+        if (isReading && ((traits.contains(Trait.OPEN) && !isForwarded) || isLocal(peer, request))) {
+            rules.handle(request, response);
             return;
         }
-        String shown = AdminToken.in(request.headers().value(HeaderNames.AUTHORIZATION).orElse(""));
-        boolean hasCredential = !shown.isEmpty() || request.remotePeer().tlsPrincipal().isPresent();
+        String shown = AdminToken.in(request.headers().get("Authorization", ""));
+        boolean hasCredential = !shown.isEmpty() || peer.subject() != null;
         // the node's own token works without group 0, so that operators can diagnose its loss
         boolean isUnconfirmed = hasCredential && !token.isSecret(shown) && !users.confirm();
-        AdminUsers.User user = isUnconfirmed ? null : user(request, shown);
+        AdminUsers.User user = isUnconfirmed ? null : user(peer.subject(), shown);
         boolean isAllowed =
                 (user != null && user.role().includes(needed))
-                        || (isLocal(request) && traits.contains(Trait.OPEN_LOCALLY));
+                        || (isLocal(peer, request) && traits.contains(Trait.OPEN_LOCALLY));
         if (!isAllowed && isUnconfirmed) {
-            send(
-                    response,
-                    Status.SERVICE_UNAVAILABLE_503,
+            response.problem(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "This node cannot confirm its users, because group 0 does not reply. Ask"
                             + " another node, or use this node's own token (file admin.token).");
         } else if (!isAllowed) {
             refuse(request, response, user, needed);
         } else if (isReading) {
-            chain.proceed();
+            rules.handle(request, response);
             return;
         } else if (isFromOtherPage(request)) {
-            send(response, Status.FORBIDDEN_403, "A page of another site has sent this request.");
+            response.problem( HttpResponseStatus.FORBIDDEN, "A page of another site has sent this request.");
         } else {
-            chain.proceed();
+            rules.handle(request, response);
         }
-        String what = hostAddress(request.remotePeer().address()) + ": " + method + " " + shownPath;
+        String what = hostAddress(peer.remote()) + ": " + method + " " + shownPath;
         if (user != null || isAllowed) {
-            String body =
-                    request.context().get(AuditLog.Body.class).map(AuditLog.Body::json).orElse("");
+            String body = isGet ? "" : request.body();
             audit.known(
                     user == null ? "local user" : user.name(),
                     what,
@@ -133,74 +131,66 @@ public final class AdminAccess implements Filter {
     }
 
     /// The path for the audit log, with the node that was to answer.
-    private static String shownPath(RoutingRequest request) {
-        String node = request.query().first(ForwardingService.PARAMETER).orElse("");
-        return request.path().rawPath() + (node.matches("[nN]?\\d{1,18}") ? "?node=" + node : "");
+    private static String shownPath(ServerRequest request) {
+        String node = request.parameter(ForwardingService.PARAMETER).orElse("");
+        return request.rawPath() + (node.matches("[nN]?\\d{1,18}") ? "?node=" + node : "");
     }
 
     /// The user whose credential the request has; null without one.
-    private AdminUsers.@Nullable User user(RoutingRequest request, String shown) {
+    private AdminUsers.@Nullable User user(@Nullable Principal subject, String shown) {
         if (token.isSecret(shown)) {
             return new AdminUsers.User("admin.token", AdminRole.ADMIN, "token");
         }
         AdminUsers.User withToken = shown.isEmpty() ? null : users.withToken(shown);
-        return withToken == null
-                ? request.remotePeer().tlsPrincipal().map(users::withCertificate).orElse(null)
+        return withToken == null && subject != null ? users.withCertificate(subject)
                 : withToken;
     }
 
     /// Browsers add passwords and certificates to requests of other sites' pages, too.
-    private static boolean isFromOtherPage(RoutingRequest request) {
-        String origin = request.headers().value(HeaderNames.ORIGIN).orElse("");
-        String host = request.headers().value(HeaderNames.HOST).orElse("");
+    private static boolean isFromOtherPage(ServerRequest request) {
+        String origin = request.headers().get("Origin", "");
+        String host = request.headers().get("Host", "");
         return !origin.isEmpty() && !origin.endsWith("://" + host);
     }
 
     /// A browser on this machine also sends the requests of a site whose name resolves to this
     /// machine (DNS rebinding). Their `Host` header has that name.
-    private boolean isLocal(RoutingRequest request) {
+    private boolean isLocal(HttpPeer peer, ServerRequest request) {
         String host =
-                request.headers().value(HeaderNames.HOST).orElse("").replaceFirst(":\\d*$", "");
-        PeerInfo remote = request.remotePeer();
+                request.headers().get("Host", "").replaceFirst(":\\d*$", "");
         return (OWN_HOST.matcher(host).matches() || host.equalsIgnoreCase(listenHost))
-                && isLocal.test(remote.address(), request.localPeer().address());
+                && isLocal.test(peer.remote(), peer.local());
     }
 
     private static void refuse(
-            RoutingRequest request,
-            RoutingResponse response,
+            ServerRequest request,
+            ServerResponse response,
             AdminUsers.@Nullable User user,
             AdminRole needed) {
         if (user != null) {
-            send(
-                    response,
-                    Status.FORBIDDEN_403,
+            response.problem(
+                    HttpResponseStatus.FORBIDDEN,
                     "The user %s is %s; this request needs the role %s."
                             .formatted(user.name(), user.role().text(), needed.text()));
             return;
         }
         // the console asks for a token itself; Basic would open the browser's dialog
-        boolean isScript = request.headers().contains(HeaderNames.create("X-Requested-With"));
+        boolean isScript = request.headers().contains("X-Requested-With");
         // one header for each scheme, because Chromium ignores a header with two
         response.header(
-                HeaderNames.WWW_AUTHENTICATE,
+                "WWW-Authenticate",
                 isScript
                         ? new String[] {"Bearer"}
                         : new String[] {"Basic realm=\"Quorate\"", "Bearer"});
-        send(
-                response,
-                Status.UNAUTHORIZED_401,
+        response.problem(
+                HttpResponseStatus.UNAUTHORIZED,
                 "This request needs the node's admin token (file admin.token), or that of a user"
                         + " with the role "
                         + needed.text()
                         + ". Commands take it from QUORATE_ADMIN_TOKEN.");
     }
 
-    private static void send(RoutingResponse response, Status status, String sentence) {
-        response.status(status)
-                .header(HeaderNames.CONTENT_TYPE, "application/json")
-                .send(ReportJson.write(new Problem(sentence)));
-    }
+    
 
     /// Whether both ends of a connection are on this machine.
     static boolean isLocal(SocketAddress remote, SocketAddress local) {

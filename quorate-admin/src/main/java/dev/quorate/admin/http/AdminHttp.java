@@ -37,7 +37,7 @@ final class AdminHttp implements AutoCloseable {
                     "QUORATE_CLIENT_CERTIFICATE and QUORATE_CLIENT_KEY must be set together");
         }
         if (!files.certificate().isEmpty() || !files.clientAuthority().isEmpty()) {
-            builder.sslContext(AdminTlsFiles.read(Path.of(""), files).sslContext());
+            builder.sslContext(AdminTlsFiles.read(Path.of(""), files));
         }
         http = builder.build();
     }

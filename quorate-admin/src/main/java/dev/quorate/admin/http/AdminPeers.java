@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
 import dev.quorate.admin.http.InMemoryHttp.HttpCall;
 import dev.quorate.node.ClusterView;
@@ -11,8 +12,6 @@ import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -56,7 +55,7 @@ public final class AdminPeers implements AutoCloseable {
 
     /// Executes the requests of other nodes with these routes from now on.
     public void serve(HttpService routes) {
-        local = new InMemoryHttp(routes, threads);
+        local = new InMemoryHttp(routes);
         node.queries().replace(execution);
     }
 
@@ -102,7 +101,7 @@ public final class AdminPeers implements AutoCloseable {
         callEach(targets, execution, new Forwarded(0, HttpCall.get(route.path())))
                 .forEach((id, answer) -> {
                     try {
-                        if (answer.status() == Status.OK_200.code()) {
+                        if (answer.status() == HttpResponseStatus.OK.code()) {
                             documents.put(id, ReportJson.read(answer.body(), route.reply()));
                         }
                     } catch (IOException _) {
@@ -132,7 +131,7 @@ public final class AdminPeers implements AutoCloseable {
         if (routes == null) {
             return CompletableFuture.completedFuture(
                     HttpAnswer.problem(
-                            Status.SERVICE_UNAVAILABLE_503,
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
                             "The admin interface of that node has stopped."));
         }
         Future<HttpAnswer> answer = changes.get(request.id());

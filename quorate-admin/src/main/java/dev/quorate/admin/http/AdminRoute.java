@@ -1,11 +1,7 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.NoFields;
-import io.helidon.http.Method;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -106,25 +102,12 @@ public record AdminRoute<Q, R>(
 
     /// Whether the decoded path of a request belongs to this route.
     boolean matches(String requested) {
-        String[] expected = path.split("/", -1);
-        String[] actual = requested.split("/", -1);
-        int extra = has(Trait.TRAILING_SLASH) && requested.endsWith("/") ? 1 : 0;
-        if (actual.length != expected.length + extra) {
-            return false;
-        }
-        for (int i = 0; i < expected.length; i++) {
-            if (expected[i].startsWith("{")
-                    ? actual[i].isEmpty()
-                    : !expected[i].equals(actual[i])) {
-                return false;
-            }
-        }
-        return true;
+        return HttpRules.match(path, requested) != null || (has(Trait.TRAILING_SLASH) && HttpRules.match(path + "/", requested) != null);
     }
 
     /// Serves the route with a document.
     void serve(HttpRules rules, Supplier<R> document) {
-        handle(rules, (_, response) -> ChangeHandler.send(response, Status.OK_200, document.get()));
+        handle(rules, (_, response) -> ChangeHandler.send(response, HttpResponseStatus.OK, document.get()));
     }
 
     /// Serves the route with a change.
@@ -133,18 +116,18 @@ public record AdminRoute<Q, R>(
     }
 
     /// Serves the route with a handler that chooses the status and sends the reply.
-    void handle(HttpRules rules, Handler handler) {
-        rules.route(Method.create(method), path, handler);
+    void handle(HttpRules rules, HttpRules.RouteHandler handler) {
+        rules.route(method, path, handler);
         if (has(Trait.PROBE)) {
-            rules.route(Method.HEAD, path, handler);
+            rules.route("HEAD", path, handler);
         }
         if (has(Trait.TRAILING_SLASH)) {
-            rules.route(Method.create(method), path + "/", handler);
+            rules.route(method, path + "/", handler);
         }
     }
 
     /// A handler that parses the body, executes a change, and maps its exceptions to statuses.
-    private Handler changing(Action<Q, R> action) {
+    private HttpRules.RouteHandler changing(Action<Q, R> action) {
         return new ChangeHandler((http, body) -> {
             boolean isEmpty = has(Trait.IGNORES_BODY) || (body.isBlank() && !has(Trait.NEEDS_BODY));
             return action.apply(http, ReportJson.readRequest(isEmpty ? "{}" : body, request));

@@ -1,14 +1,7 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.node.config.IdText;
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Method;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +38,7 @@ public record AdminRoutes(
     /// Header that a transfer must carry, with any value.
     public static final String ACTION_HEADER = "X-Quorate-Wish";
 
-    private static final HeaderName ACTION = HeaderNames.create(ACTION_HEADER);
+    
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /// Source of the node's state; called for each request, from any thread; must not block for
@@ -107,14 +100,14 @@ public record AdminRoutes(
         AdminApi.GROUP_TRANSFER.handle(
                 rules, (request, response) -> transfer(actions, request, response));
         AdminApi.METRICS.handle(rules, (_, response) -> metrics(views, response));
-        AdminApi.HEALTH.handle(rules, (request, response) -> ready(views, request, response));
-        AdminApi.READY.handle(rules, (request, response) -> ready(views, request, response));
-        AdminApi.LIVE.handle(rules, (request, response) -> live(views, request, response));
+        AdminApi.HEALTH.handle(rules, (_, response) -> ready(views, response));
+        AdminApi.READY.handle(rules, (_, response) -> ready(views, response));
+        AdminApi.LIVE.handle(rules, (_, response) -> live(views, response));
     }
 
     private static void transfer(
             OperatorActions actions, ServerRequest request, ServerResponse response) {
-        if (!request.headers().contains(ACTION)) {
+        if (!request.headers().contains(ACTION_HEADER)) {
             answer(
                     response,
                     ActionResult.refused("INVALID", "the header " + ACTION_HEADER + " is missing"));
@@ -123,8 +116,8 @@ public record AdminRoutes(
         long group;
         Long target;
         try {
-            group = IdText.GROUP.parse(request.path().pathParameters().get("group"));
-            target = request.query().first("to").map(IdText.NODE::parse).orElse(null);
+            group = IdText.GROUP.parse(request.variable("group"));
+            target = request.parameter("to").map(IdText.NODE::parse).orElse(null);
         } catch (IllegalArgumentException bad) {
             answer(
                     response,
@@ -139,43 +132,41 @@ public record AdminRoutes(
     }
 
     private static void answer(ServerResponse response, ActionResult reply) {
-        Status status =
+        HttpResponseStatus status =
                 switch (reply.outcome()) {
-                    case DONE -> Status.OK_200;
+                    case DONE -> HttpResponseStatus.OK;
                     case REFUSED ->
                             reply.code().equals("INVALID")
-                                    ? Status.BAD_REQUEST_400
-                                    : Status.CONFLICT_409;
-                    case UNKNOWN -> Status.ACCEPTED_202;
+                                    ? HttpResponseStatus.BAD_REQUEST
+                                    : HttpResponseStatus.CONFLICT;
+                    case UNKNOWN -> HttpResponseStatus.ACCEPTED;
                 };
         send(response, status, ReportJson.write(reply));
     }
 
     /// Answers a liveness check: 503 only if the process must be restarted.
-    private static void live(Views views, ServerRequest request, ServerResponse response) {
+    private static void live(Views views, ServerResponse response) {
         ClusterInfo info = views.clusterInfo();
-        Status status = info.alive() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
+        HttpResponseStatus status = info.alive() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
         String cause = info.alive() ? "" : info.detail();
-        probed(
-                request,
+        send(
                 response,
                 status,
                 ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
     }
 
     /// Answers a readiness check: 200 if the node should receive requests.
-    private static void ready(Views views, ServerRequest request, ServerResponse response) {
+    private static void ready(Views views, ServerResponse response) {
         NodeReport report = views.report();
-        Status status = report.ready() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503;
-        probed(
-                request,
+        HttpResponseStatus status = report.ready() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+        send(
                 response,
                 status,
                 ReportJson.write(new Ready(report.ready(), report.lifecycle(), reason(report))));
     }
 
     private static void metrics(Views views, ServerResponse response) {
-        response.header(HeaderNames.CONTENT_TYPE, METRICS_TYPE).send(views.metrics());
+        response.header("Content-Type", METRICS_TYPE).send(views.metrics());
     }
 
     private static String reason(NodeReport report) {
@@ -183,19 +174,8 @@ public record AdminRoutes(
         return cause == null ? "" : cause;
     }
 
-    /// Replies to a probe. The library would send a body in reply to `HEAD`, too.
-    private static void probed(
-            ServerRequest request, ServerResponse response, Status status, String json) {
-        if (request.prologue().method().equals(Method.HEAD)) {
-            response.contentLength(json.getBytes(StandardCharsets.UTF_8).length);
-            response.status(status).header(HeaderNames.CONTENT_TYPE, "application/json").send();
-        } else {
-            send(response, status, json);
-        }
-    }
-
-    private static void send(ServerResponse response, Status status, String json) {
-        response.status(status).header(HeaderNames.CONTENT_TYPE, "application/json").send(json);
+    private static void send(ServerResponse response, HttpResponseStatus status, String json) {
+        response.status(status).header("Content-Type", "application/json").send(json);
     }
 
     /// The document at `/health/live`.

@@ -16,8 +16,7 @@ final class AuditLog {
     private int unknown;
     private long omitted;
 
-    /// The body of a change, which its handler adds to the request's context.
-    record Body(String json) {}
+    
 
     AuditLog(Consumer<String> lines, LongSupplier nanos) {
         this.lines = lines;

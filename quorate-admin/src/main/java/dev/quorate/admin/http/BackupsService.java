@@ -5,8 +5,6 @@ import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.admin.http.SecurityDocument.Done;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

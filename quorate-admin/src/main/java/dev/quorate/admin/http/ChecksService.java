@@ -4,8 +4,6 @@ import dev.quorate.admin.http.AdminRequests.RepairSelection;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -4,8 +4,6 @@ import dev.quorate.admin.backup.BackupProgress;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.util.List;
 import java.util.Map;
 

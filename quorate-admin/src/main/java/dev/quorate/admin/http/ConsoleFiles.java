@@ -1,10 +1,6 @@
 package dev.quorate.admin.http;
 
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -48,11 +44,11 @@ final class ConsoleFiles implements HttpService {
                 // browsers ask for it, and would log an error
                 .get(
                         "/favicon.ico",
-                        (_, response) -> response.status(Status.NO_CONTENT_204).send());
+                        (_, response) -> response.status(HttpResponseStatus.NO_CONTENT).send(""));
         AdminApi.OPEN_API.handle(rules, page(ConsoleFiles::openApi, "application/json"));
     }
 
-    private static Handler file(String resource, String type) {
+    private static HttpRules.RouteHandler file(String resource, String type) {
         byte[] content = read(resource);
         return page(() -> content, type);
     }
@@ -61,13 +57,13 @@ final class ConsoleFiles implements HttpService {
         return ReportJson.write(OpenApiDocument.generate()).getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Handler page(Supplier<byte[]> content, String type) {
+    private static HttpRules.RouteHandler page(Supplier<byte[]> content, String type) {
         return (_, response) ->
-                response.header(HeaderNames.CONTENT_TYPE, type)
-                        .header(HeaderNames.CACHE_CONTROL, "no-cache")
-                        .header(HeaderNames.create("Content-Security-Policy"), POLICY)
-                        .header(HeaderNames.create("X-Content-Type-Options"), "nosniff")
-                        .header(HeaderNames.create("Referrer-Policy"), "no-referrer")
+                response.header("Content-Type", type)
+                        .header("Cache-Control", "no-cache")
+                        .header("Content-Security-Policy", POLICY)
+                        .header("X-Content-Type-Options", "nosniff")
+                        .header("Referrer-Policy", "no-referrer")
                         .send(content.get());
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
 import dev.quorate.admin.http.InMemoryHttp.HttpCall;
 import dev.quorate.node.ClusterView;
@@ -8,13 +9,6 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Method;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a request to the node that `?node=` names, or to the one that its route needs (ADR 56).
-/// Must be registered before the routes, which get all other requests.
+/// The routes of this node get all other requests.
 public final class ForwardingService implements HttpService {
     /// The query parameter that names the node to answer.
     static final String PARAMETER = "node";
@@ -45,85 +39,69 @@ public final class ForwardingService implements HttpService {
 
     @Override
     public void routing(HttpRules rules) {
-        rules.any(this::handle);
+        rules.filter(this::handle);
     }
 
     private void handle(ServerRequest request, ServerResponse response) {
-        AdminRoute<?, ?> route = AdminApi.find(method(request), request.path().path());
+        AdminRoute<?, ?> route = AdminApi.find(method(request), request.path());
         if (route == null) {
-            response.next();
-        } else if (request.query().contains(PARAMETER)) {
+            return; } if (request.parameter(PARAMETER).isPresent()) {
             toNamedNode(request, response);
-        } else if (!peers.isAvailable() || !toNeededNode(route, request, response)) {
-            response.next();
+        } else if (peers.isAvailable()) { toNeededNode(route, request, response);
         }
     }
 
     private void toNamedNode(ServerRequest request, ServerResponse response) {
         NodeId target = nodeIn(request, PARAMETER);
         if (target == null) {
-            refuse(response, Status.BAD_REQUEST_400, "\"node\" must be a node's id, such as 2.");
+            response.problem( HttpResponseStatus.BAD_REQUEST, "\"node\" must be a node's id, such as 2.");
         } else if (target.equals(node.view().self())) {
-            response.header(ANSWERED_BY, Long.toString(target.value())).next();
+            response.header(ANSWERED_BY, Long.toString(target.value()));
         } else if (node.view().node(target) == null) {
-            refuse(
-                    response,
-                    Status.NOT_FOUND_404,
+            response.problem(
+                    HttpResponseStatus.NOT_FOUND,
                     "There is no node %d; `quorate nodes` lists them.".formatted(target.value()));
         } else if (!peers.isAvailable()) {
-            refuse(
-                    response,
-                    Status.CONFLICT_409,
+            response.problem(
+                    HttpResponseStatus.CONFLICT,
                     "Before cluster version 4, node %d answers only at its own admin address."
                             .formatted(target.value()));
         } else if (!peers.isRunning(target)) {
-            refuse(
-                    response,
-                    Status.SERVICE_UNAVAILABLE_503,
+            response.problem(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "Node %d is down, or has no link to this one.".formatted(target.value()));
         } else {
             forward(target, request, response);
         }
     }
 
-    /// @return false if this node's route is to answer
-    private boolean toNeededNode(
-            AdminRoute<?, ?> route, ServerRequest request, ServerResponse response) {
-        if (route.equals(AdminApi.GROUPS)) {
-            GroupsDocument other = fromMetadataLeader(AdminApi.GROUPS);
-            return other != null && sent(response, GroupsDocument.of(node).withLoadOf(other));
-        }
-        if (route.equals(AdminApi.VSHARDS)) {
-            VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
-            VShardsDocument own = VShardsDocument.of(node.view(), node.load());
-            return other != null
-                    && sent(
-                            response,
-                            new VShardsDocument(own.epoch(), own.groups(), other.loads()));
-        }
-        if (route.equals(AdminApi.PLAN)) {
-            return sent(response, fromMetadataLeader(AdminApi.PLAN));
-        }
-        if (route.equals(AdminApi.WHAT_IF)) {
-            NodeId leaver = ifOther(nodeIn(request, "decommission"));
-            return leaver != null
-                    && sent(response, peers.read(leaver, route.query(request.query().rawValue())));
-        }
-        NodeId target = null;
-        if (route.equals(AdminApi.GROUP_TRANSFER)) {
-            Matcher group = GROUP.matcher(request.path().path());
-            target = group.matches() ? leader(new GroupId(Long.parseLong(group.group(1)))) : null;
-        } else if (route.equals(AdminApi.BACKUP_CANCEL)) {
-            target = backupWriter();
-        }
-        target = ifOther(target);
-        if (target != null) {
-            forward(target, request, response);
-        }
-        return target != null;
-    }
+    /// Sends no reply if this node's route is to answer.
+private void toNeededNode(AdminRoute<?, ?> route, ServerRequest request, ServerResponse response) {
+NodeId target = null;
+Object document = null;
+if (route.equals(AdminApi.GROUPS)) {
+GroupsDocument other = fromMetadataLeader(AdminApi.GROUPS);
+document = other == null ? null : GroupsDocument.of(node).withLoadOf(other);
+} else if (route.equals(AdminApi.VSHARDS)) {
+VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
+VShardsDocument own = VShardsDocument.of(node.view(), node.load());
+document = other == null ? null : new VShardsDocument(own.epoch(), own.groups(), other.loads());
+} else if (route.equals(AdminApi.PLAN)) {
+document = fromMetadataLeader(AdminApi.PLAN);
+} else if (route.equals(AdminApi.WHAT_IF)) {
+NodeId leaver = ifOther(nodeIn(request, "decommission"));
+document = leaver == null ? null : peers.read(leaver, route.query(request.rawQuery()));
+} else if (route.equals(AdminApi.GROUP_TRANSFER)) {
+Matcher group = GROUP.matcher(request.path());
+target = group.matches() ? leader(new GroupId(Long.parseLong(group.group(1)))) : null;
+} else if (route.equals(AdminApi.BACKUP_CANCEL)) {
+target = backupWriter();
+}
+target = ifOther(target);
+if (target != null) { forward(target, request, response); } else if (document != null) { ChangeHandler.send(response, HttpResponseStatus.OK, document); }
+}
 
-    private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
+private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
         NodeId leader = ifOther(leader(GroupId.METADATA));
         return leader == null ? null : peers.read(leader, route);
     }
@@ -153,13 +131,12 @@ public final class ForwardingService implements HttpService {
     }
 
     private void forward(NodeId target, ServerRequest request, ServerResponse response) {
-        String body = request.content().hasEntity() ? request.content().as(String.class) : "";
-        request.context().register(new AuditLog.Body(body));
+        String body = request.body();
         HttpCall call =
                 new HttpCall(
                         method(request),
-                        request.path().rawPath() + "?" + request.query().rawValue(),
-                        request.headers().contains(HeaderNames.create(AdminRoutes.ACTION_HEADER)),
+                        request.rawPath() + "?" + request.rawQuery(),
+                        request.headers().contains(AdminRoutes.ACTION_HEADER),
                         body);
         boolean isRead = call.method().equals("GET");
         HttpAnswer answer;
@@ -169,26 +146,26 @@ public final class ForwardingService implements HttpService {
         } catch (RejectedException e) {
             answer =
                     HttpAnswer.problem(
-                            isRead ? Status.SERVICE_UNAVAILABLE_503 : Status.GATEWAY_TIMEOUT_504,
+                            isRead ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.GATEWAY_TIMEOUT,
                             "Node %d has not replied over its link%s: %s"
                                     .formatted(
                                             target.value(),
                                             isRead ? "" : ", so the result is unknown",
                                             e.getMessage()));
         }
-        response.status(answer.status())
-                .header(HeaderNames.CONTENT_TYPE, answer.contentType())
-                .header(HeaderNames.CACHE_CONTROL, "no-store")
+        response.status(HttpResponseStatus.valueOf(answer.status()))
+                .header("Content-Type", answer.contentType())
+                .header("Cache-Control", "no-store")
                 .send(answer.body());
     }
 
     private static String method(ServerRequest request) {
-        Method method = request.prologue().method();
-        return method.equals(Method.HEAD) ? "GET" : method.text();
+        String method = request.method();
+        return method.equals("HEAD") ? "GET" : method;
     }
 
     private static @Nullable NodeId nodeIn(ServerRequest request, String parameter) {
-        String id = request.query().first(parameter).orElse("");
+        String id = request.parameter(parameter).orElse("");
         try {
             return id.isEmpty() ? null : new NodeId(IdText.NODE.parse(id));
         } catch (IllegalArgumentException _) {
@@ -196,15 +173,5 @@ public final class ForwardingService implements HttpService {
         }
     }
 
-    /// Sends a document, if there is one.
-    private static boolean sent(ServerResponse response, @Nullable Object document) {
-        if (document != null) {
-            ChangeHandler.send(response, Status.OK_200, document);
-        }
-        return document != null;
-    }
-
-    private static void refuse(ServerResponse response, Status status, String sentence) {
-        ChangeHandler.send(response, status, new SecurityDocument.Problem(sentence));
-    }
+    
 }

@@ -7,9 +7,6 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,7 +30,7 @@ public final class GroupsService implements HttpService {
     }
 
     private static GroupId group(ServerRequest request) {
-        return new GroupId(IdText.GROUP.parse(request.path().pathParameters().get("group")));
+        return new GroupId(IdText.GROUP.parse(request.variable("group")));
     }
 
     private Done split(ServerRequest request) {

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.RequestHistory.Interval;
 import dev.quorate.node.Quorate;
 import dev.quorate.query.Budget;
@@ -9,11 +10,6 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +61,11 @@ public final class HistoryService implements HttpService, AutoCloseable {
     }
 
     private void serve(ServerRequest request, ServerResponse response) {
-        String after = request.query().first("after").orElse("0");
+        String after = request.parameter("after").orElse("0");
         if (!after.matches("\\d{1,18}")) {
             ChangeHandler.send(
                     response,
-                    Status.BAD_REQUEST_400,
+                    HttpResponseStatus.BAD_REQUEST,
                     new SecurityDocument.Problem(
                             "\"after\" must be seconds since the Unix epoch."));
             return;
@@ -78,7 +74,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
         Fetch own = fetch;
         Map<NodeId, List<Interval>> answers =
                 own == null ? Map.of() : peers.callEach(members, own, Long.parseLong(after));
-        ChangeHandler.send(response, Status.OK_200, HistoryDocument.of(answers, members));
+        ChangeHandler.send(response, HttpResponseStatus.OK, HistoryDocument.of(answers, members));
     }
 
     @Override

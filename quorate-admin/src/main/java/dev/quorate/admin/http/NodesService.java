@@ -7,9 +7,6 @@ import dev.quorate.node.Membership;
 import dev.quorate.node.Membership.Care;
 import dev.quorate.node.config.IdText;
 import dev.quorate.types.NodeId;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -90,6 +87,6 @@ public final class NodesService implements HttpService {
     }
 
     private static NodeId node(ServerRequest request) {
-        return new NodeId(IdText.NODE.parse(request.path().pathParameters().get("node")));
+        return new NodeId(IdText.NODE.parse(request.variable("node")));
     }
 }

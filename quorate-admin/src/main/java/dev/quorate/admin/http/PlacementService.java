@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.GroupConditions;
 import dev.quorate.admin.http.AdminRequests.PlanShifts;
 import dev.quorate.admin.http.SecurityDocument.Done;
@@ -14,11 +15,6 @@ import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,8 +74,8 @@ public final class PlacementService implements HttpService {
     }
 
     private void forecast(ServerRequest request, ServerResponse response) {
-        String leaver = request.query().first("decommission").orElse("");
-        String zone = request.query().first("lose-zone").orElse("");
+        String leaver = request.parameter("decommission").orElse("");
+        String zone = request.parameter("lose-zone").orElse("");
         List<NodeId> down =
                 node.view().nodes().stream()
                         .filter(one -> one.reach() == ClusterView.Reach.DEAD)
@@ -95,14 +91,14 @@ public final class PlacementService implements HttpService {
             boolean isHere = outcome.gone().contains(node.view().self());
             ChangeHandler.send(
                     response,
-                    Status.OK_200,
+                    HttpResponseStatus.OK,
                     WhatIfDocument.of(
                             outcome,
                             isHere ? DiskUsage.of(directory).replicaBytes() : null,
                             QuorateConfig.load(directory).links().bulkBytesPerSecond()));
         } catch (IllegalArgumentException e) {
             ChangeHandler.send(
-                    response, Status.BAD_REQUEST_400, new Problem(String.valueOf(e.getMessage())));
+                    response, HttpResponseStatus.BAD_REQUEST, new Problem(String.valueOf(e.getMessage())));
         }
     }
 }

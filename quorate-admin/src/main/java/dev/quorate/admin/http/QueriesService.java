@@ -3,8 +3,6 @@ package dev.quorate.admin.http;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

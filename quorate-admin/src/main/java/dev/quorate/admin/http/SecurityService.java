@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.CaSource;
 import dev.quorate.admin.http.AdminRequests.KeyRevocation;
 import dev.quorate.admin.http.AdminRequests.NoFields;
@@ -12,11 +13,6 @@ import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.NodeId;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -58,7 +54,7 @@ public final class SecurityService implements HttpService {
         } else {
             SecurityDocument document =
                     SecurityDocument.of(nodeId, present.report(), present.tokens());
-            ChangeHandler.send(response, Status.OK_200, document);
+            ChangeHandler.send(response, HttpResponseStatus.OK, document);
         }
     }
 
@@ -124,7 +120,7 @@ public final class SecurityService implements HttpService {
     private static void unavailable(ServerResponse response) {
         ChangeHandler.send(
                 response,
-                Status.NOT_FOUND_404,
+                HttpResponseStatus.NOT_FOUND,
                 new Problem("This node has no links and therefore no certificates."));
     }
 }

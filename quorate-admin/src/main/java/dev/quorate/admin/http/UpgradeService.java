@@ -3,8 +3,6 @@ package dev.quorate.admin.http;
 import dev.quorate.admin.http.AdminRequests.UpgradeMode;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.node.coordination.ClusterUpgrade;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,6 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.http.AdminRequests.UserDetails;
 import dev.quorate.admin.http.SecurityDocument.Done;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.io.IOException;
 import java.util.List;
 
@@ -29,7 +27,7 @@ public final class UsersService implements HttpService {
         AdminApi.USERS.serve(rules, () -> new UsersDocument(users.all()));
         AdminApi.USER_ADD.serve(rules, (_, body) -> add(body));
         AdminApi.USER_REMOVE.serve(
-                rules, (request, _) -> remove(request.path().pathParameters().get("name")));
+                rules, (request, _) -> remove(request.variable("name")));
     }
 
     private NewUser add(UserDetails body) throws IOException {

@@ -21,12 +21,12 @@ class AdminPeersTest {
         try (Quorate node = Quorate.startSingle(directory, Services.of());
                 AdminPeers peers = new AdminPeers(node)) {
             peers.serve(rules ->
-                    rules.post(
+                    rules.route("POST",
                             "/echo",
                             (request, response) ->
                                     response.send(
                                             runs.incrementAndGet()
-                                                    + request.content().as(String.class))));
+                                                    + request.body())));
 
             assertThat(peers.start(new Forwarded(7, change)).get().body())
                     .isEqualTo("1" + change.body());

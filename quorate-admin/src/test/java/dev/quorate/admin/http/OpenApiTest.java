@@ -3,8 +3,6 @@ package dev.quorate.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.helidon.webserver.http.HttpRules;
-import io.helidon.webserver.http.HttpService;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -47,7 +45,7 @@ class OpenApiTest {
 
     @Test
     void everyRouteHasExactlyOneHandler() {
-        List<String> served = new ArrayList<>();
+        HttpRules rules = new HttpRules();
         var views =
                 (AdminRoutes.Views)
                         Proxy.newProxyInstance(
@@ -66,9 +64,9 @@ class OpenApiTest {
                         new UpgradeService(1, "", null),
                         new ChecksService(null),
                         new QueriesService(null))
-                .routing(recorder(served));
-        new HistoryService(null, null).routing(recorder(served));
-        new ClusterBackupsService(null, null).routing(recorder(served));
+                .routing(rules);
+        new HistoryService(null, null).routing(rules);
+        new ClusterBackupsService(null, null).routing(rules);
         List<String> expected =
                 new ArrayList<>(
                         List.of(
@@ -86,7 +84,7 @@ class OpenApiTest {
                 expected.add(route.path() + "/ " + route.method());
             }
         }
-        assertThat(served).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(rules.served()).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
@@ -129,24 +127,5 @@ class OpenApiTest {
         return route.path() + " " + route.method();
     }
 
-    /// Rules that record path and method of each handler.
-    private static HttpRules recorder(List<String> served) {
-        InvocationHandler record =
-                (proxy, method, arguments) -> {
-                    switch (method.getName()) {
-                        case "get" -> served.add(arguments[0] + " GET");
-                        case "route" -> served.add(arguments[1] + " " + arguments[0]);
-                        case "register" -> {
-                            for (HttpService service : (HttpService[]) arguments[0]) {
-                                service.routing((HttpRules) proxy);
-                            }
-                        }
-                        default -> throw new IllegalStateException("not recorded: " + method);
-                    }
-                    return proxy;
-                };
-        return (HttpRules)
-                Proxy.newProxyInstance(
-                        HttpRules.class.getClassLoader(), new Class<?>[] {HttpRules.class}, record);
-    }
+    
 }

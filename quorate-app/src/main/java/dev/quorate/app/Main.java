@@ -32,7 +32,10 @@ import dev.quorate.app.cli.UserCommand;
 import dev.quorate.app.cli.VShardsCommand;
 import dev.quorate.app.cli.WhatIfCommand;
 import dev.quorate.app.cli.WhyCommand;
+import dev.quorate.app.output.TerminalWriter;
 import dev.quorate.node.config.Settings;
+import dev.quorate.types.PrintableText;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -133,11 +136,29 @@ public final class Main implements Runnable {
         line.registerConverter(Duration.class, Main::duration);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
+        line.setExecutionStrategy(Main::execute);
         line.setExecutionExceptionHandler(Main::explain);
         IParameterExceptionHandler usage = line.getParameterExceptionHandler();
         line.setParameterExceptionHandler(
                 (failure, words) -> usage.handleParseException(masked(failure, words), words));
         return line;
+    }
+
+    /// Runs a command with escaped output. Help and usage errors keep their colours.
+    private static int execute(CommandLine.ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
+        }
+        CommandLine line = parsed.commandSpec().commandLine();
+        PrintWriter out = line.getOut();
+        PrintWriter err = line.getErr();
+        line.setOut(new TerminalWriter(out)).setErr(new TerminalWriter(err));
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } finally {
+            line.setOut(out).setErr(err);
+        }
     }
 
     private static boolean isCalled(Class<?> type, String name) {
@@ -146,7 +167,7 @@ public final class Main implements Runnable {
 
     private static ParameterException masked(ParameterException failure, String[] arguments) {
         String message = String.valueOf(failure.getMessage());
-        String masked = masked(message, List.of(arguments));
+        String masked = PrintableText.lines(masked(message, List.of(arguments)));
         return masked.equals(message)
                 ? failure
                 : new ParameterException(failure.getCommandLine(), masked);
@@ -168,20 +189,18 @@ public final class Main implements Runnable {
 
     private static int explain(
             Exception failure, CommandLine line, CommandLine.ParseResult parsed) {
+        PrintWriter err = new TerminalWriter(line.getErr());
         String sentence = ErrorMessages.sentence(failure);
         if (sentence != null) {
-            line.getErr().println("quorate: " + sentence);
+            err.println("quorate: " + sentence);
         } else {
-            line.getErr()
-                    .println(
-                            "quorate "
-                                    + masked(
-                                            String.join(" ", parsed.originalArgs()),
-                                            parsed.originalArgs())
-                                    + " failed unexpectedly: "
-                                    + failure.toString().lines().findFirst().orElse(""));
+            err.println(
+                    "quorate "
+                            + masked(String.join(" ", parsed.originalArgs()), parsed.originalArgs())
+                            + " failed unexpectedly: "
+                            + failure.toString().lines().findFirst().orElse(""));
             for (StackTraceElement frame : failure.getStackTrace()) {
-                line.getErr().println("    at " + frame);
+                err.println("    at " + frame);
             }
         }
         return FAILED;

@@ -3,8 +3,10 @@
 <configuration>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder>
-      <pattern>%-5level %logger{24} %msg%n</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="dev.quorate.app.EscapingLayout">
+        <pattern>%-5level %logger{24} %msg%n</pattern>
+      </layout>
     </encoder>
   </appender>
   <root level="WARN">

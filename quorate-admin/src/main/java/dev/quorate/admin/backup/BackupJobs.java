@@ -8,6 +8,7 @@ import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -165,7 +166,8 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private void requireUsable(Path target) throws IOException {
-        if (!target.isAbsolute() || target.toString().lines().count() != 1) {
+        if (!target.isAbsolute()
+                || !PrintableText.line(target.toString()).equals(target.toString())) {
             throw new IllegalArgumentException(
                     "The directory must be an absolute path, in one line.");
         }
@@ -393,7 +395,7 @@ public final class BackupJobs implements AutoCloseable {
         } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException expected) {
             state = "failed";
             sentence = String.valueOf(expected.getMessage());
-            LOG.warn("The {} has failed: {}", progress().kind(), sentence);
+            LOG.warn("The {} has failed: {}", progress().kind(), PrintableText.line(sentence));
         } catch (IOException | RuntimeException | Error e) {
             state = "failed";
             sentence = sentence(e, progress().directory());

@@ -91,7 +91,16 @@ public final class AdminRequests {
     public record GroupConditions(
             @Doc("missing for all groups") @JsonDeserialize(using = IdFields.GroupField.class)
                     @Nullable Long group,
-            @Doc("such as zone=a,b disk!=slow; empty for none") @Nullable String conditions) {}
+            @Doc(value = "such as zone=a,b disk!=slow; empty for none", required = true)
+                    @Nullable String conditions) {
+        String text() throws IOException {
+            if (conditions == null) {
+                throw new IOException(
+                        "\"conditions\" is missing; an empty text removes the constraints.");
+            }
+            return conditions;
+        }
+    }
 
     /// Body of [AdminApi#REBALANCE_MODE].
     public record RebalanceMode(

@@ -65,7 +65,8 @@ public final class NodesService implements HttpService {
         if (changes.isEmpty()
                 || changes.size() > LABELS_MAX
                 || !changes.keySet().stream().allMatch(LABEL.asMatchPredicate())
-                || !changes.values().stream().allMatch(VALUE.asMatchPredicate())) {
+                || !changes.values().stream()
+                        .allMatch(value -> value != null && VALUE.matcher(value).matches())) {
             throw new IllegalArgumentException(
                     "Labels must be like zone=a: letters, digits, and the characters . _ - in"
                             + " between.");

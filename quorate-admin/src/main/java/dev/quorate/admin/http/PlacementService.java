@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.GroupConditions;
 import dev.quorate.admin.http.AdminRequests.PlanShifts;
 import dev.quorate.admin.http.SecurityDocument.Done;
@@ -15,6 +14,8 @@ import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,9 +61,9 @@ public final class PlacementService implements HttpService {
                         : "VShards move only on request from now on.");
     }
 
-    private Done constrain(GroupConditions wanted) {
+    private Done constrain(GroupConditions wanted) throws IOException {
         GroupId group = wanted.group() == null ? null : new GroupId(wanted.group());
-        String conditions = wanted.conditions() == null ? "" : wanted.conditions();
+        String conditions = wanted.text();
         node.vshards().constrain(group, conditions);
         String whose = group == null ? "all groups" : "group " + wanted.group();
         if (conditions.isEmpty()) {
@@ -98,7 +99,9 @@ public final class PlacementService implements HttpService {
                             QuorateConfig.load(directory).links().bulkBytesPerSecond()));
         } catch (IllegalArgumentException e) {
             ChangeHandler.send(
-                    response, HttpResponseStatus.BAD_REQUEST, new Problem(String.valueOf(e.getMessage())));
+                    response,
+                    HttpResponseStatus.BAD_REQUEST,
+                    new Problem(String.valueOf(e.getMessage())));
         }
     }
 }

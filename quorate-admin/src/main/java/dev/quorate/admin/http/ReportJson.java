@@ -1,7 +1,9 @@
 package dev.quorate.admin.http;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -9,6 +11,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -48,15 +51,32 @@ public final class ReportJson {
         return read(MAPPER.readerFor(type), json, type);
     }
 
-    /// Reads the body of a request. A misspelt or missing field must not mean its default.
+    /// Reads the body of a request. A misspelt or missing field must not mean its default, and no
+    /// text may have control characters, because texts reach logs, settings and terminals.
     static <T> T readRequest(String json, Class<T> type) throws IOException {
-        return read(
-                MAPPER.readerFor(type)
-                        .withFeatures(
-                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES),
-                json,
-                type);
+        T body =
+                read(
+                        MAPPER.readerFor(type)
+                                .withFeatures(
+                                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION),
+                        json,
+                        type);
+        requirePlain(MAPPER.readTree(json));
+        return body;
+    }
+
+    private static void requirePlain(JsonNode value) throws IOException {
+        if (value.isTextual() && !PrintableText.line(value.asText()).equals(value.asText())) {
+            throw new IOException(
+                    "A text of the request has a line break or another control character; remove"
+                            + " it.");
+        }
+        for (JsonNode part : value) {
+            requirePlain(part);
+        }
     }
 
     private static <T> T read(ObjectReader reader, String json, Class<T> type) throws IOException {

@@ -29,4 +29,31 @@ class RequestBodiesTest {
         assertThatThrownBy(() -> ReportJson.readRequest("{\"from\":\"g1\"}", RepairSelection.class))
                 .hasMessageContaining("not a node id");
     }
+
+    @Test
+    void onlyAnEmptyTextClearsConstraints() throws IOException {
+        assertThat(ReportJson.readRequest("{\"conditions\":\"\"}", GroupConditions.class).text())
+                .isEmpty();
+        for (String body :
+                List.of(
+                        "{}",
+                        "{\"group\":1}",
+                        "{\"conditions\":null}",
+                        "{\"conditions\":\"\"}{\"group\":1}",
+                        "{\"conditions\":\"zone=a\",\"conditions\":\"\"}")) {
+            assertThatThrownBy(
+                            () -> ReportJson.readRequest(body, GroupConditions.class).text(),
+                            "%s",
+                            body)
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aTextWithAControlCharacterIsRefused() {
+        assertThatThrownBy(() ->
+                        ReportJson.readRequest(
+                                "{\"directory\":\"/a\\nb\"}", AdminRequests.BackupTarget.class))
+                .hasMessageContaining("line break");
+    }
 }

@@ -14,7 +14,9 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.DebugBundle;
 import dev.quorate.app.output.ProgressBar;
 import dev.quorate.app.output.TerminalColours;
+import dev.quorate.app.output.TerminalWriter;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -289,7 +291,9 @@ final class AdminOptions {
         var out = spec.commandLine().getOut();
         switch (format) {
             case JSON -> out.println(ReportJson.write(document));
-            case TABLE -> out.print(TerminalColours.paint(lines));
+            case TABLE ->
+                    TerminalWriter.raw(out)
+                            .print(TerminalColours.paint(PrintableText.lines(lines)));
         }
         out.flush();
     }

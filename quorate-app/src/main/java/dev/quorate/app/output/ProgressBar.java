@@ -1,5 +1,6 @@
 package dev.quorate.app.output;
 
+import dev.quorate.types.PrintableText;
 import java.io.PrintWriter;
 import picocli.CommandLine.Help;
 
@@ -55,14 +56,15 @@ public final class ProgressBar implements AutoCloseable {
             int full = total == 0 ? WIDTH : (int) ((long) WIDTH * last / total);
             int percent = total == 0 ? 100 : (int) (100L * last / total);
             // the code at the end erases the rest of a longer line
-            out.print(
-                    "\r[%s%s] %3d %%  %s%s\u001b[K"
-                            .formatted(
-                                    "#".repeat(full),
-                                    " ".repeat(WIDTH - full),
-                                    percent,
-                                    progress.text(),
-                                    timeLeft(nowNanos)));
+            TerminalWriter.raw(out)
+                    .print(
+                            "\r[%s%s] %3d %%  %s%s\u001b[K"
+                                    .formatted(
+                                            "#".repeat(full),
+                                            " ".repeat(WIDTH - full),
+                                            percent,
+                                            PrintableText.line(progress.text()),
+                                            timeLeft(nowNanos)));
         } else if (isChanged) {
             out.println(progress.text() + timeLeft(nowNanos) + ".");
         }

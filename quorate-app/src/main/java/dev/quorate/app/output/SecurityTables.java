@@ -1,6 +1,7 @@
 package dev.quorate.app.output;
 
 import dev.quorate.admin.http.SecurityDocument;
+import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -69,7 +70,9 @@ public final class SecurityTables {
         return table(rows);
     }
 
-    public static String table(List<List<String>> rows) {
+    public static String table(List<List<String>> cells) {
+        List<List<String>> rows =
+                cells.stream().map(row -> row.stream().map(PrintableText::line).toList()).toList();
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();

@@ -1,0 +1,35 @@
+package dev.quorate.types;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Escapes the characters with which a text could control a terminal or forge a line of a log:
+/// control characters, line separators, and overrides of the writing direction. The escapes are
+/// those of JSON, so a JSON document keeps its meaning.
+///
+/// @hidden
+public final class PrintableText {
+    private static final String CONTROL =
+            "[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]";
+    private static final Pattern IN_LINE = Pattern.compile("(?!\t)" + CONTROL);
+    private static final Pattern IN_LINES = Pattern.compile("(?!\t|\r?\n)" + CONTROL);
+
+    private PrintableText() {}
+
+    /// The text as one line; tabs stay.
+    public static String line(String text) {
+        return escape(IN_LINE, text);
+    }
+
+    /// The text with its tabs and line breaks.
+    public static String lines(String text) {
+        return escape(IN_LINES, text);
+    }
+
+    private static String escape(Pattern unwanted, String text) {
+        return unwanted.matcher(text)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(
+                                "\\u%04x".formatted((int) found.group().charAt(0))));
+    }
+}

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 /// @param primary the column of the primary key
 /// @param unique the indexed column
 record IndexedTable(Quorate node, String name, String primary, String unique) {
-    private static final Codec<Row> FORMAT = Json.codec(Row.class);
+    private static final Codec<Row> FORMAT = Json.codec(Row.class).strict();
 
     record Row(TreeMap<String, String> values) {
         String get(String column) {

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// `create-indexed TABLE PRIMARY UNIQUE COLUMN...` creates an [IndexedTable], which also has `find
 /// TABLE UNIQUE`, `delete TABLE PRIMARY` and `check TABLE`.
 public final class SqlDatabase implements Catalog.Listener {
-    private static final Codec<Table> FORMAT = Json.codec(Table.class);
+    private static final Codec<Table> FORMAT = Json.codec(Table.class).strict();
     private static final Duration DRAIN = Duration.ofMinutes(1);
 
     private final Map<String, Table> tables = new ConcurrentHashMap<>();

@@ -1,6 +1,5 @@
 package dev.quorate.admin;
 
-import dev.quorate.admin.http.HttpService;
 import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.AdminAccess;
@@ -18,6 +17,7 @@ import dev.quorate.admin.http.DiagnosticsDocument;
 import dev.quorate.admin.http.ForwardingService;
 import dev.quorate.admin.http.GroupsService;
 import dev.quorate.admin.http.HistoryService;
+import dev.quorate.admin.http.HttpService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
@@ -152,8 +152,8 @@ public final class NodeAdmin implements AutoCloseable {
         }
 
         @Override
-        public void set(String name, String value) {
-            settings.set(name, value);
+        public boolean replace(String name, String before, String after) {
+            return settings.replace(name, before, after);
         }
 
         @Override

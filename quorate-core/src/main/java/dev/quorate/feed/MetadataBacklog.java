@@ -60,8 +60,14 @@ public final class MetadataBacklog {
         if (position >= state.index()) {
             return null;
         }
-        if (position == 0 || !entries.containsKey(position + 1)) {
-            return new Delivery.State(state);
+        Delivery kept = position == 0 ? null : entriesAfter(position);
+        return kept == null ? new Delivery.State(state) : kept;
+    }
+
+    /// The next entries after a position; null if the first one is not kept.
+    public @Nullable Delivery entriesAfter(long position) {
+        if (!entries.containsKey(position + 1)) {
+            return null;
         }
         return new Delivery.Entries(
                 List.copyOf(

@@ -16,7 +16,12 @@ public interface MetadataApplier {
     /// [MetadataState#index()]. A node calls it for a new applier, and for one whose next entries
     /// it no longer keeps.
     ///
-    /// The default ignores the state. That suits only appliers that can do without the skipped
-    /// entries, such as one that writes a log.
-    default void install(MetadataState state) {}
+    /// An applier that can do without the skipped entries, such as one that writes a log, overrides
+    /// this with an empty body.
+    ///
+    /// @throws InstallUnsupported by default. The node then delivers the entries if it has them,
+    ///   and otherwise ends the subscription.
+    default void install(MetadataState state) {
+        throw new InstallUnsupported(state.index());
+    }
 }

@@ -14,4 +14,8 @@ public final class NoopMetadataApplier implements MetadataApplier {
     public long apply(List<CommittedEntry> entries) {
         return entries.isEmpty() ? 0 : entries.getLast().index();
     }
+
+    /// Ignores the state.
+    @Override
+    public void install(MetadataState state) {}
 }

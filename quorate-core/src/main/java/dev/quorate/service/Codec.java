@@ -44,4 +44,18 @@ public interface Codec<T extends @Nullable Object> {
     default Codec<T> legacy() {
         return this;
     }
+
+    /// The same format without silent losses: `decode` throws [UnknownField] instead of dropping a
+    /// field that a newer program has filled. Services use it from cluster version 5 on. Use it for
+    /// other values that are read, changed and written back, such as those of the catalog.
+    default Codec<T> strict() {
+        return this;
+    }
+
+    /// Like [#encode], but also for a value that would be decoded to a different one.
+    ///
+    /// @hidden
+    default Bytes encodeUnchecked(T value) {
+        return encode(value);
+    }
 }

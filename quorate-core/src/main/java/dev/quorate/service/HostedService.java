@@ -24,12 +24,12 @@ final class HostedService {
     /// Log time after which an unused [KeyIndex] is dropped.
     private static final long INDEX_MICROS = 30_000_000;
 
-    private final TypedState<?, ?, ?, ?> state;
+    private TypedState<?, ?, ?, ?> state;
     private final ParkedKeys parked = new ParkedKeys();
     private KeyHistory history = new KeyHistory(0, ChangeHistory.BYTES_MAX);
 
-    /// The newest version that a log entry has named for this state. Until one has, nodes of older
-    /// releases may have to load it.
+    /// The newest [DataVersion] that a log entry has named for this state. Until one has, nodes of
+    /// older releases may have to load it.
     private int version = ServiceRequest.UNVERSIONED;
 
     private @Nullable KeyIndex keyIndex;
@@ -66,7 +66,7 @@ final class HostedService {
                             history.recent().add(EventKind.FAILED.ofKey(key, index, micros));
                             failed.accept(failure);
                         });
-        version = Math.max(version, needed);
+        include(needed);
         if (answer instanceof ServiceAnswer.Value(Bytes encoded)) {
             Bytes content = ServiceChange.encode(request.payload(), encoded);
             history.recent().add(new Change(index, micros, Bytes.utf8(key), content));
@@ -133,14 +133,17 @@ final class HostedService {
     private void park(String key) {
         Bytes saved;
         try {
-            saved = state.saveVerified(key);
+            saved =
+                    DataVersion.isStrict(version)
+                            ? state.saveVerified(key)
+                            : state.saveLoadable(key);
         } catch (UnloadableState _) {
             return; // no transaction can have a copy of it either
         }
         if (saved != null) {
             replace(key, null);
             parked.put(key, saved);
-            version = Math.max(version, 1);
+            include(1);
         }
     }
 
@@ -197,7 +200,8 @@ final class HostedService {
     }
 
     KeyFetch.Fetched fetch(String key, long index) {
-        Bytes saved = state.contains(key) ? state.save(key) : parked.get(key);
+        // a transaction would store back what its copy has lost
+        Bytes saved = state.contains(key) ? state.saveVerified(key) : parked.get(key);
         return new KeyFetch.Fetched(version, index, saved);
     }
 
@@ -285,10 +289,23 @@ final class HostedService {
         state.load(content);
     }
 
+    /// Loads a saved state into this empty one, and checks that nothing has changed.
+    void loadVerified(Bytes saved) {
+        load(saved);
+        state.requireSaves(new BytesReader(saved).bytes());
+    }
+
+    private void include(int needed) {
+        if (!DataVersion.isStrict(version)) {
+            state = state.in(needed);
+        }
+        version = DataVersion.merge(version, needed);
+    }
+
     /// Data of this version follows; see [TypedState#requireVersion].
     void raiseVersion(int needed, String what) {
         state.requireVersion(needed, what);
-        version = Math.max(version, needed);
+        include(needed);
     }
 
     // ---- moves of vShards -----------------------------------------------------------------------
@@ -320,7 +337,7 @@ final class HostedService {
     }
 
     void receiveChanges(Bytes part, Command entry) {
-        version = Math.max(version, 1);
+        include(1);
         VShardId arriving = history.receive(part, entry.index());
         if (arriving != null) {
             history.recent()

@@ -386,30 +386,46 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     }
 
     /// The encoded state.
-    ///
-    /// @param results names and kept results, alternating; encoded off the lane, as there may be
-    ///   millions
-    /// @param states those of the parts that belong to a service, by its name
-    private record Frozen(
-            List<Bytes> parts,
-            List<Bytes> results,
-            Collection<Service<?, ?, ?>> hosted,
-            Map<String, Bytes> states)
-            implements Checkpoint {
+    private static final class Frozen implements Checkpoint {
+        private final List<Bytes> parts;
+        private final List<Bytes> results;
+        private final Collection<Service<?, ?, ?>> hosted;
+        private final Map<String, Bytes> states;
+        private boolean isVerified;
+
+        /// @param results names and kept results, alternating; encoded off the lane, as there may
+        ///   be millions
+        /// @param states those of the parts that belong to a service, by its name
+        Frozen(
+                List<Bytes> parts,
+                List<Bytes> results,
+                Collection<Service<?, ?, ?>> hosted,
+                Map<String, Bytes> states) {
+            this.parts = parts;
+            this.results = results;
+            this.hosted = hosted;
+            this.states = states;
+        }
+
         /// Loads each state into a new instance, which is then dropped.
         @Override
         public void verify() {
             for (Service<?, ?, ?> service : hosted) {
                 try {
-                    service.create().load(Objects.requireNonNull(states.get(service.name())));
+                    service.create()
+                            .loadVerified(Objects.requireNonNull(states.get(service.name())));
                 } catch (RuntimeException | Error failure) {
                     throw new UnloadableState(service + " cannot load what it has saved", failure);
                 }
             }
+            isVerified = true;
         }
 
         @Override
         public void writeTo(SnapshotWriter out) {
+            if (!isVerified) {
+                verify(); // a snapshot must not give another replica a different state
+            }
             parts.forEach(part -> write(part, out));
             BytesWriter piece = new BytesWriter().i32(results.size() / 2);
             for (Bytes next : results) {

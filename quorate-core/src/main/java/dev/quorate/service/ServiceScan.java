@@ -26,10 +26,12 @@ final class ServiceScan implements StateScan {
             Codec<?> codec = state.codecs().state();
             if (state.isMovable() && state.keys().size() <= KEYS_MAX) {
                 for (String key : List.copyOf(state.keys())) {
-                    add(state, key, state.save(key));
+                    add(state, key, state.saveUnchecked(key));
                 }
             } else {
-                states.add(new Encoded(null, Bytes.utf8(state.name()), codec, state.save()));
+                states.add(
+                        new Encoded(
+                                null, Bytes.utf8(state.name()), codec, state.saveUnchecked(null)));
             }
             service.parked().forEach((key, saved) -> add(state, key, saved));
         }

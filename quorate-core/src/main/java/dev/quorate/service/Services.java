@@ -3,7 +3,6 @@ package dev.quorate.service;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import java.util.List;
@@ -75,10 +74,10 @@ public final class Services implements StateMachineFactory, ServiceHost {
         try {
             Service<?, ?, ?> service = services.get(ServiceRequest.serviceOf(command));
             int version = ServiceRequest.versionOf(command);
-            if (service == null || version > service.version()) {
+            if (service == null || DataVersion.serviceVersion(version) > service.version()) {
                 return UNKNOWN_VERSION;
             }
-            return version == ServiceRequest.UNVERSIONED ? ClusterVersion.V1 : ClusterVersion.V4;
+            return DataVersion.clusterVersion(version);
         } catch (MalformedBytes _) {
             return UNKNOWN_VERSION;
         }

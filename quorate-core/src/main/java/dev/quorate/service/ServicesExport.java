@@ -30,7 +30,7 @@ final class ServicesExport implements StateExport {
         for (Service<?, ?, ?> service : hosted) {
             HostedService live = Objects.requireNonNull(states.get(service.name()));
             Bytes state = live.state().save();
-            boolean isNew = state.equals(service.create().state().save());
+            boolean isNew = state.equals(service.newState().in(live.version()).save());
             SortedMap<String, Bytes> parked = live.parked();
             keys += parked.size();
             if (!isNew) {
@@ -70,6 +70,7 @@ final class ServicesExport implements StateExport {
             HostedService copy = saved.service().create();
             copy.raiseVersion(saved.version(), "the state");
             copy.loadWhole(saved.state());
+            copy.state().requireSaves(saved.state());
             saved.parked().forEach(copy::replace);
             if (copy.state().isMovable()) {
                 movable.put(saved.service().name(), copy);

@@ -4,7 +4,10 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +28,26 @@ record TypedState<
         return new TypedState<>(name, factory.get(), codecs, factory);
     }
 
+    /// The same instance, with the format of states that a [DataVersion] demands.
+    TypedState<C, Q, A, S> in(int version) {
+        return DataVersion.isStrict(version)
+                ? new TypedState<>(
+                        name,
+                        state,
+                        new Service.Codecs<>(
+                                codecs.command(),
+                                codecs.query(),
+                                codecs.answer(),
+                                codecs.state().strict()),
+                        factory)
+                : this;
+    }
+
     /// Stops the replica at data of a newer version, which it would misread.
     ///
     /// @param what has that version, for the message
-    void requireVersion(int needed, String what) {
+    void requireVersion(int version, String what) {
+        int needed = DataVersion.serviceVersion(version);
         int own = Math.max(codecs.command().version(), codecs.query().version());
         if (needed > own) {
             throw new UnknownCommand(
@@ -52,9 +71,7 @@ record TypedState<
         boolean isLegacy = version == ServiceRequest.UNVERSIONED;
         C command;
         try {
-            command =
-                    (isLegacy ? codecs.command().legacy() : codecs.command())
-                            .decode(request.payload());
+            command = DataVersion.codec(codecs.command(), version).decode(request.payload());
         } catch (IllegalArgumentException malformed) {
             // another version of the program has written it: an answer would let replicas differ
             throw new UnknownCommand(
@@ -115,7 +132,50 @@ record TypedState<
     }
 
     void load(Bytes saved) {
-        state.load(codecs.state().decode(saved));
+        state.load(decode(saved));
+    }
+
+    /// The state of a key, or with null the whole state, whether or not it would load back equal.
+    Bytes saveUnchecked(@Nullable String key) {
+        return codecs.state().encodeUnchecked(key == null ? state.save() : movable().save(key));
+    }
+
+    private S decode(Bytes saved) {
+        try {
+            return codecs.state().decode(saved);
+        } catch (UnknownField newer) {
+            throw new UnknownCommand(
+                    "a state of service %s cannot be loaded: %s"
+                            .formatted(name, newer.getMessage()));
+        }
+    }
+
+    /// Checks that this instance, which has just loaded a state, saves the same one.
+    void requireSaves(Bytes loaded) {
+        requireEqual(loaded, saveUnchecked(null));
+    }
+
+    private void requireEqual(Bytes saved, Bytes again) {
+        Codec<S> codec = codecs.state();
+        if (saved.equals(again) || codec.digest(saved) == codec.digest(again)) {
+            return;
+        }
+        // a codec without a digest of its own may write a hash table in any order
+        if (codec.digest(saved) == Hash64.of(saved)
+                && (isPermutation(saved, again) || Objects.equals(decode(saved), decode(again)))) {
+            return;
+        }
+        throw new IllegalStateException(
+                "the state differs after a trial load (%d bytes before, %d after): load and add must restore all that save returns, and getters, setters and constructors must not change values"
+                        .formatted(saved.length(), again.length()));
+    }
+
+    private static boolean isPermutation(Bytes one, Bytes other) {
+        byte[] first = one.toByteArray();
+        byte[] second = other.toByteArray();
+        Arrays.sort(first);
+        Arrays.sort(second);
+        return Arrays.equals(first, second);
     }
 
     // ---- moves of keys --------------------------------------------------------------------------
@@ -150,8 +210,14 @@ record TypedState<
     ///
     /// @throws UnloadableState if that fails
     @Nullable Bytes saveVerified(String key) {
+        return contains(key) ? export(key, /* isLegacy= */ false) : null;
+    }
+
+    /// Like [#saveVerified], but the trial load only looks for exceptions, as before cluster
+    /// version 5.
+    @Nullable Bytes saveLoadable(String key) {
         try {
-            Bytes saved = contains(key) ? save(key) : null;
+            Bytes saved = contains(key) ? saveUnchecked(key) : null;
             empty().replace(key, saved);
             return saved;
         } catch (RuntimeException | StackOverflowError failure) {
@@ -166,13 +232,14 @@ record TypedState<
     /// The state of a key for another group.
     ///
     /// @param isLegacy whether nodes of older releases may load it
-    /// @throws UnloadableState if that group could not decode it
+    /// @throws UnloadableState if that group would not load it back equal
     Bytes export(String key, boolean isLegacy) {
         try {
-            Bytes saved =
-                    (isLegacy ? codecs.state().legacy() : codecs.state())
-                            .encode(movable().save(key));
-            var _ = codecs.state().decode(saved);
+            Codec<S> codec = isLegacy ? codecs.state().legacy() : codecs.state();
+            Bytes saved = codec.encode(movable().save(key));
+            TypedState<C, Q, A, S> trial = empty();
+            trial.replace(key, saved);
+            requireEqual(saved, codec.encodeUnchecked(trial.movable().save(key)));
             return saved;
         } catch (RuntimeException | StackOverflowError failure) {
             throw unloadable(key, failure);
@@ -187,10 +254,13 @@ record TypedState<
 
     /// @param saved null for no state
     void replace(String key, @Nullable Bytes saved) {
-        remove(key);
-        if (saved != null) {
-            movable().add(codecs.state().decode(saved));
+        if (saved == null) {
+            remove(key);
+            return;
         }
+        S decoded = decode(saved);
+        remove(key);
+        movable().add(decoded);
     }
 
     void remove(String key) {

@@ -36,11 +36,12 @@ public final class WorkingKey {
                     case ServiceAnswer.Value(Bytes encoded) -> KeyFetch.Fetched.decode(encoded);
                     case ServiceAnswer.Refused(String why) -> throw new UnknownCommand(why);
                 };
-        if (fetched.version() > service.version()) {
+        int needed = DataVersion.serviceVersion(fetched.version());
+        if (needed > service.version()) {
             // this program would drop the parts of the state that it lacks
             throw new UnknownCommand(
                     "the key needs version %d of %s, and this node has version %d: upgrade it"
-                            .formatted(fetched.version(), service, service.version()));
+                            .formatted(needed, service, service.version()));
         }
         base = fetched.saved();
     }
@@ -53,7 +54,7 @@ public final class WorkingKey {
     /// Applies an encoded command and returns the encoded answer. After an exception of the
     /// service, the copy is unchanged.
     ///
-    /// @param version of the service that the command needs
+    /// @param version the [DataVersion] of the command
     public Bytes apply(Bytes command, int version, long stampMicros) {
         TypedState<?, ?, ?, ?> changing = state();
         state = null;
@@ -94,16 +95,21 @@ public final class WorkingKey {
         int version = fetched.version();
         List<KeyUpdate.Executed> commands = new ArrayList<>(steps.size());
         for (Step step : steps) {
-            version = Math.max(version, step.version());
+            version = DataVersion.merge(version, step.version());
             commands.add(step.executed());
         }
-        return new KeyUpdate(version, service.name(), key, commands, state().saveVerified(key))
+        return new KeyUpdate(
+                        version,
+                        service.name(),
+                        key,
+                        commands,
+                        state().in(version).saveVerified(key))
                 .encode();
     }
 
     private TypedState<?, ?, ?, ?> state() {
         if (state == null) {
-            TypedState<?, ?, ?, ?> built = service.newState();
+            TypedState<?, ?, ?, ?> built = service.newState().in(fetched.version());
             built.replace(key, base);
             if (baseSteps < steps.size()) {
                 for (Step step : steps.subList(baseSteps, steps.size())) {

@@ -3,6 +3,7 @@ package dev.quorate.node;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.quorate.node.json.ClassPathModules;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.node.json.JsonFormats.Use;
 import dev.quorate.service.Codec;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Services whose commands, answers and states are stored as JSON: records, sealed interfaces,
 /// enums, strings, numbers, `java.time`, `Optional`, collections, maps, and classes with Jackson's
-/// annotations. The format does not depend on the class path.
+/// annotations. Modules on the class path are used, with a warning, only where these do not
+/// suffice.
 ///
 /// A record may get new components later; in older data they are null or 0. Mark those of commands
-/// and queries with [dev.quorate.service.Since], or older versions of the program ignore them. The
-/// classes of a sealed interface are distinguished by their simple names, which must not change.
+/// and queries with [dev.quorate.service.Since], or older versions of the program stop at such a
+/// command. The classes of a sealed interface are distinguished by their simple names, which must
+/// not change.
 public final class Json {
-    private static final JsonFormats STANDARD = new JsonFormats(List.of());
+    private static final ClassPathModules FORMATS = new ClassPathModules();
 
     private Json() {}
 
@@ -36,7 +39,7 @@ public final class Json {
                     S extends @Nullable Object>
             Service<C, Q, A> service(
                     String name, Supplier<? extends ServiceState<C, Q, A, S>> state) {
-        return service(name, state, STANDARD);
+        return FORMATS.define("service " + name, formats -> service(name, state, formats));
     }
 
     /// Defines a service with types that need further modules of Jackson, such as Guava's.
@@ -72,11 +75,18 @@ public final class Json {
                         formats.codec(Use.STATE, types[3], "the state of service " + name)));
     }
 
-    /// The format of one type.
+    /// The format of one type. It ignores unknown fields: use [Codec#strict] for values that are
+    /// changed and written back.
     ///
     /// @throws IllegalArgumentException if it contains a type that cannot be decoded
     public static <T> Codec<T> codec(Class<T> type) {
-        return STANDARD.codec(Use.REQUEST, typeOf(type), "a codec");
+        return FORMATS.define(
+                type.getName(), formats -> formats.<T>codec(Use.REQUEST, typeOf(type), "a codec"));
+    }
+
+    /// The format of a type that needs further modules of Jackson.
+    public static <T> Codec<T> codec(Class<T> type, List<? extends Module> modules) {
+        return new JsonFormats(modules).codec(Use.REQUEST, typeOf(type), "a codec");
     }
 
     private static JavaType typeOf(Class<?> type) {

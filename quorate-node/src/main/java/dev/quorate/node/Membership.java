@@ -9,6 +9,9 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.MigrationStateTable;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.ClusterView.Reach;
@@ -17,6 +20,8 @@ import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.ReplicaMoves;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -40,6 +45,9 @@ public final class Membership {
 
     private static final Duration APPLIED_WAIT = Duration.ofSeconds(5);
     private static final int NAMED_MAX = 5;
+
+    /// Its version changes with the labels of any node.
+    private static final RegistryKey LABELS = new RegistryKey("labels", "nodes", "");
 
     private final GroupZero groupZero;
     private final Supplier<ClusterView> seen;
@@ -105,7 +113,7 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if the node cannot leave; the message gives the reason
     public void leave(NodeId node) {
-        MetadataView view = groupZero.view();
+        MetadataView view = current(node + " was not asked to leave");
         NodeInfo known = known(view, node);
         if (known.state() == NodeState.DRAINING || known.state() == NodeState.DECOMMISSIONED) {
             return;
@@ -118,7 +126,8 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if it is too late
     public void stay(NodeId node) {
-        boolean wasLeaving = known(groupZero.view(), node).state() == NodeState.DRAINING;
+        boolean wasLeaving =
+                known(current(node + " still leaves"), node).state() == NodeState.DRAINING;
         commit(new TopologyChange.CancelDecommission(node), node + " still leaves");
         for (MigrationStateTable.Row move : groupZero.view().migrations().rows()) {
             if (wasLeaving && move.origin().source().equals(node)) {
@@ -134,8 +143,7 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if no replica is moving, or the move cannot be undone any more
     public void cancelMove(GroupId group) {
-        MetadataView view =
-                Objects.requireNonNullElseGet(groupZero.confirmed(APPLIED_WAIT), groupZero::view);
+        MetadataView view = current("The move of " + group + " was not cancelled");
         MigrationStateTable.Row move = view.migrations().rowOf(group);
         if (move == null) {
             throw new MembershipRefused(
@@ -162,21 +170,45 @@ public final class Membership {
     /// @return all labels that the node has now
     /// @throws MembershipRefused if there is no such node, or group 0 does not answer
     public SortedMap<String, String> label(NodeId node, Map<String, String> changes) {
-        // the entry replaces all labels, so an outdated view would revert other changes
+        String unchanged = "The labels of " + node + " were not changed";
+        while (true) {
+            MetadataView view = current(unchanged);
+            SortedMap<String, String> labels = new TreeMap<>(known(view, node).labels());
+            labels.putAll(changes);
+            labels.values().removeIf(String::isEmpty);
+            MetadataEntry change = new TopologyChange.ChangeLabels(node, labels);
+            // the entry replaces all labels, so without a condition it could revert another change
+            MetadataEntry guarded =
+                    new MetadataEntry.Batch(
+                            List.of(
+                                    new RegistryChange.Put(
+                                            LABELS,
+                                            Bytes.EMPTY,
+                                            /* owner= */ null,
+                                            labelsVersion(view)),
+                                    change));
+            Outcome outcome =
+                    groupZero.propose(view.version() >= ClusterVersion.V4 ? guarded : change);
+            if (!(outcome instanceof Outcome.Rejected)
+                    || labelsVersion(current(unchanged)) == labelsVersion(view)) {
+                requireApplied(outcome, unchanged);
+                return labels;
+            }
+        }
+    }
+
+    private static long labelsVersion(MetadataView view) {
+        RegistryValue value = view.registry().value(LABELS);
+        return value == null ? RegistryChange.ABSENT : value.changedIndex();
+    }
+
+    /// The view with every change that was made before the call, on any node.
+    private MetadataView current(String otherwise) {
         MetadataView view = groupZero.confirmed(APPLIED_WAIT);
         if (view == null) {
-            throw new MembershipRefused(
-                    "The labels of "
-                            + node
-                            + " were not changed: group 0 does not answer. Retry later.");
+            throw new MembershipRefused(otherwise + ": group 0 does not answer. Retry later.");
         }
-        SortedMap<String, String> labels = new TreeMap<>(known(view, node).labels());
-        labels.putAll(changes);
-        labels.values().removeIf(String::isEmpty);
-        commit(
-                new TopologyChange.ChangeLabels(node, labels),
-                "the labels of " + node + " were not changed");
-        return labels;
+        return view;
     }
 
     /// Hands over all leaderships of a node that keeps running, for its maintenance. It keeps its
@@ -185,7 +217,7 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if only this node can lead some group, or placement is paused
     public void drain(NodeId node) {
-        MetadataView view = groupZero.view();
+        MetadataView view = current(node + " was not drained");
         known(view, node);
         if (Placement.PAUSED.equals(view.settings().get(ClusterSettings.PLACEMENT))) {
             throw new MembershipRefused(
@@ -306,7 +338,11 @@ public final class Membership {
     }
 
     private void commit(MetadataEntry entry, String otherwise) {
-        switch (groupZero.propose(entry)) {
+        requireApplied(groupZero.propose(entry), otherwise);
+    }
+
+    private void requireApplied(Outcome outcome, String otherwise) {
+        switch (outcome) {
             case Outcome.Applied(_, var position, _, _, _) ->
                     groupZero.await(position.index(), APPLIED_WAIT);
             case Outcome.Rejected refused ->

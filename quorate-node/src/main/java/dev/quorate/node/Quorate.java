@@ -74,6 +74,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final Sequences sequences;
     private final TransactionClient transactionClient;
     private final Queries queries;
+    private final ClusterMetadata metadata;
     private final HealthMonitor health;
 
     private Quorate(NodeParts parts, StateMachineFactory factory) {
@@ -91,8 +92,10 @@ public final class Quorate implements Cluster, AutoCloseable {
                                 gateway.scheduler(),
                                 this::group,
                                 factory,
-                                parts.serviceUpgrade()));
+                                parts.serviceUpgrade(),
+                                this::version));
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
+        metadata = new ClusterMetadata(parts.appliers(), queries);
         health =
                 new HealthMonitor(
                         this, new NodeSampler(this, parts::replicas), parts.loadMeter().refused());
@@ -285,7 +288,7 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// The cluster's metadata: its current view, and appliers for all its entries.
     public ClusterMetadata metadata() {
-        return new ClusterMetadata(parts.appliers());
+        return metadata;
     }
 
     /// Leases on versions of objects in the catalog.

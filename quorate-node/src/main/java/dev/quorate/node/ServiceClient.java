@@ -7,6 +7,7 @@ import dev.quorate.node.call.OpenSnapshot;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.Codec;
+import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
@@ -15,7 +16,6 @@ import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.SnapshotQuery;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
@@ -324,8 +324,8 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// Encodes a command, and checks that it can be decoded: one that cannot would stop all
     /// replicas.
     private Bytes encode(String key, C command, int version) {
-        boolean isLegacy = version == 1 && node.version() < ClusterVersion.V4;
-        Codec<C> codec = isLegacy ? service.commands().legacy() : service.commands();
+        int field = DataVersion.of(version, node.version());
+        Codec<C> codec = DataVersion.codec(service.commands(), field);
         Bytes payload = codec.encode(command);
         try {
             var _ = codec.decode(payload);
@@ -333,8 +333,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
             throw new IllegalArgumentException(
                     "the command cannot be decoded again: " + malformed.getMessage(), malformed);
         }
-        return new ServiceRequest(service.name(), key, payload)
-                .encode(isLegacy ? ServiceRequest.UNVERSIONED : version);
+        return new ServiceRequest(service.name(), key, payload).encode(field);
     }
 
     private A result(Outcome write) {

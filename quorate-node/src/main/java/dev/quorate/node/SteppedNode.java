@@ -132,7 +132,8 @@ public final class SteppedNode implements Cluster {
                         scheduler,
                         this::group,
                         machines,
-                        ClientNode.Versions.ALL));
+                        ClientNode.Versions.ALL,
+                        this::version));
     }
 
     /// Starts the queries of this node, once.

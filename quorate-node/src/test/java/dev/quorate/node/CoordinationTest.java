@@ -7,6 +7,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.NoopMetadataApplier;
 import dev.quorate.node.coordination.Candidate;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterLock;
@@ -16,6 +17,7 @@ import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.Subscription;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.Services;
+import dev.quorate.types.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +55,39 @@ class CoordinationTest {
     @AfterAll
     static void stop() {
         trio.close();
+    }
+
+    @Test
+    void theCallerCanWaitForTheAppliersOfAllNodes() throws Exception {
+        var metadata = trio.node(1).metadata();
+        long ddl = trio.node(1).catalog().propose(new byte[] {1});
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        try (var _ = metadata.register(new NoopMetadataApplier());
+                var _ =
+                        trio.node(2)
+                                .catalog()
+                                .register(
+                                        entries -> {
+                                            released.join();
+                                            return entries.getLast().index();
+                                        },
+                                        0)) {
+            assertThat(metadata.awaitApplied(ddl, MINUTE)).isTrue();
+            assertThat(metadata.awaitAppliedOnAllNodes(ddl, Duration.ZERO)).isFalse();
+            Trio.patiently()
+                    .until(() ->
+                            trio.node(2).catalog().index() >= ddl
+                                    && trio.node(3).catalog().index() >= ddl);
+            assertThat(metadata.nodesBehind(ddl)).contains(new NodeId(2), new NodeId(3));
+
+            released.complete(null);
+            try (var _ = trio.node(3).metadata().register(new NoopMetadataApplier())) {
+                assertThat(metadata.awaitAppliedOnAllNodes(ddl, MINUTE)).isTrue();
+                trio.node(1).settings().set("no.ddl", "1");
+                assertThat(metadata.awaitAppliedOnAllNodes(metadata.view().index(), MINUTE))
+                        .isTrue();
+            }
+        }
     }
 
     @Test

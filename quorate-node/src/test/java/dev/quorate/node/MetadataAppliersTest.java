@@ -146,4 +146,49 @@ class MetadataAppliersTest {
         assertThatThrownBy(() -> node.catalog().checkpoint(propose("a"), new byte[0]))
                 .hasMessageContaining("cannot be empty");
     }
+
+    @Test
+    void aNewApplierWithoutInstallGetsTheEarlierEntries() throws InterruptedException {
+        long index = propose("early");
+        List<MetadataEntry> seen = new CopyOnWriteArrayList<>();
+        node.metadata().register(oneByOne(seen));
+
+        assertThat(node.metadata().awaitApplied(index, WAIT)).isTrue();
+        assertThat(seen).contains(new MetadataEntry.CatalogDdl(Bytes.utf8("early")));
+    }
+
+    @Test
+    void anApplierWithoutInstallFailsInsteadOfSkippingEntries() {
+        long index = propose("missed");
+        Appliers appliers = new Appliers(node.groupZero(), System::nanoTime);
+        appliers.advance(
+                new NodeEffect.MetadataApplied(
+                        List.of(), new MetadataState(node.metadata().view())));
+        ClusterMetadata afterSnapshot = new ClusterMetadata(appliers);
+
+        for (long position : new long[] {0, 1}) {
+            try (Subscription skipping =
+                    afterSnapshot.register(entries -> entries.getLast().index(), position)) {
+                assertThatThrownBy(() -> afterSnapshot.awaitApplied(index, WAIT))
+                        .hasMessageContaining("Implement install");
+                assertThat(skipping.ended()).failsWithin(WAIT);
+                assertThat(appliers.trouble()).contains("Implement install");
+            }
+        }
+    }
+
+    @Test
+    void anApplierThatInterruptsItselfIsReported() {
+        Subscription interrupted =
+                node.metadata()
+                        .register(entries -> {
+                            Thread.currentThread().interrupt();
+                            return entries.getLast().index();
+                        });
+
+        assertThat(interrupted.ended())
+                .failsWithin(WAIT)
+                .withThrowableThat()
+                .withMessageContaining("interrupted");
+    }
 }

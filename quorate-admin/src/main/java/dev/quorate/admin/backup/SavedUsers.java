@@ -71,13 +71,15 @@ record SavedUsers(SortedMap<String, String> settings) {
         }
         List<String> kept = new ArrayList<>();
         settings.forEach((name, saved) -> {
-            String present = cluster.get(name);
-            if (present.equals(saved)) {
-                return;
-            }
-            if (present.isEmpty() || List.of(present.split(" ")).contains("nopass")) {
-                cluster.set(name, saved);
-            } else {
+            String present;
+            String next;
+            do {
+                present = cluster.get(name);
+                boolean isOpen =
+                        present.isEmpty() || List.of(present.split(" ")).contains("nopass");
+                next = isOpen ? saved : present;
+            } while (!cluster.replace(name, present, next));
+            if (!next.equals(saved)) {
                 kept.add(name);
             }
         });

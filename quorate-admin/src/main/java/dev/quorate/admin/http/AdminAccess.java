@@ -1,12 +1,11 @@
 package dev.quorate.admin.http;
 
-import java.security.Principal;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRoute.Trait;
-import dev.quorate.admin.http.SecurityDocument.Problem;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.Principal;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Health checks and metrics need no credential. Requests from this machine may read, and transfer
 /// leadership, without one. All others need the node's [AdminToken] or a user with the [AdminRole]
 /// for it.
-public final class AdminAccess  {
+public final class AdminAccess {
     /// Name of the log of changes.
     public static final String AUDIT = "quorate.audit";
 
@@ -71,13 +70,13 @@ public final class AdminAccess  {
     }
 
     /// The client of a connection.
-///
-/// @param subject of its verified certificate; null without one
-record HttpPeer(SocketAddress remote, SocketAddress local, @Nullable Principal subject) {}
+    ///
+    /// @param subject of its verified certificate; null without one
+    record HttpPeer(SocketAddress remote, SocketAddress local, @Nullable Principal subject) {}
 
-/// Runs the route of a request if that is allowed. The request is complete, so a client cannot
-/// keep a revoked right by delaying the body.
-void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerResponse response) {
+    /// Runs the route of a request if that is allowed. The request is complete, so a client cannot
+    /// keep a revoked right by delaying the body.
+    void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerResponse response) {
         String method = request.method();
         String path = request.path();
         String shownPath = shownPath(request);
@@ -90,7 +89,8 @@ void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerRespons
         boolean isReading = needed == AdminRole.VIEWER;
         // without a credential, other hosts must not cause traffic on the links
         boolean isForwarded = request.parameter(ForwardingService.PARAMETER).isPresent();
-        if (isReading && ((traits.contains(Trait.OPEN) && !isForwarded) || isLocal(peer, request))) {
+        if (isReading
+                && ((traits.contains(Trait.OPEN) && !isForwarded) || isLocal(peer, request))) {
             rules.handle(request, response);
             return;
         }
@@ -113,7 +113,8 @@ void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerRespons
             rules.handle(request, response);
             return;
         } else if (isFromOtherPage(request)) {
-            response.problem( HttpResponseStatus.FORBIDDEN, "A page of another site has sent this request.");
+            response.problem(
+                    HttpResponseStatus.FORBIDDEN, "A page of another site has sent this request.");
         } else {
             rules.handle(request, response);
         }
@@ -142,8 +143,7 @@ void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerRespons
             return new AdminUsers.User("admin.token", AdminRole.ADMIN, "token");
         }
         AdminUsers.User withToken = shown.isEmpty() ? null : users.withToken(shown);
-        return withToken == null && subject != null ? users.withCertificate(subject)
-                : withToken;
+        return withToken == null && subject != null ? users.withCertificate(subject) : withToken;
     }
 
     /// Browsers add passwords and certificates to requests of other sites' pages, too.
@@ -156,8 +156,7 @@ void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerRespons
     /// A browser on this machine also sends the requests of a site whose name resolves to this
     /// machine (DNS rebinding). Their `Host` header has that name.
     private boolean isLocal(HttpPeer peer, ServerRequest request) {
-        String host =
-                request.headers().get("Host", "").replaceFirst(":\\d*$", "");
+        String host = request.headers().get("Host", "").replaceFirst(":\\d*$", "");
         return (OWN_HOST.matcher(host).matches() || host.equalsIgnoreCase(listenHost))
                 && isLocal.test(peer.remote(), peer.local());
     }
@@ -189,8 +188,6 @@ void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerRespons
                         + needed.text()
                         + ". Commands take it from QUORATE_ADMIN_TOKEN.");
     }
-
-    
 
     /// Whether both ends of a connection are on this machine.
     static boolean isLocal(SocketAddress remote, SocketAddress local) {

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
 import dev.quorate.admin.http.InMemoryHttp.HttpCall;
 import dev.quorate.node.ClusterView;
@@ -12,6 +11,7 @@ import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.NoFields;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -102,12 +102,16 @@ public record AdminRoute<Q, R>(
 
     /// Whether the decoded path of a request belongs to this route.
     boolean matches(String requested) {
-        return HttpRules.match(path, requested) != null || (has(Trait.TRAILING_SLASH) && HttpRules.match(path + "/", requested) != null);
+        return HttpRules.match(path, requested) != null
+                || (has(Trait.TRAILING_SLASH) && HttpRules.match(path + "/", requested) != null);
     }
 
     /// Serves the route with a document.
     void serve(HttpRules rules, Supplier<R> document) {
-        handle(rules, (_, response) -> ChangeHandler.send(response, HttpResponseStatus.OK, document.get()));
+        handle(
+                rules,
+                (_, response) ->
+                        ChangeHandler.send(response, HttpResponseStatus.OK, document.get()));
     }
 
     /// Serves the route with a change.

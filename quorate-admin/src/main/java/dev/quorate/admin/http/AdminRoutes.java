@@ -1,8 +1,7 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.node.config.IdText;
-import java.nio.charset.StandardCharsets;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import org.jspecify.annotations.Nullable;
 
 /// Serves all routes of [AdminApi]: those of the services, the console for browsers, the state of
@@ -38,7 +37,6 @@ public record AdminRoutes(
     /// Header that a transfer must carry, with any value.
     public static final String ACTION_HEADER = "X-Quorate-Wish";
 
-    
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /// Source of the node's state; called for each request, from any thread; must not block for
@@ -147,18 +145,17 @@ public record AdminRoutes(
     /// Answers a liveness check: 503 only if the process must be restarted.
     private static void live(Views views, ServerResponse response) {
         ClusterInfo info = views.clusterInfo();
-        HttpResponseStatus status = info.alive() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+        HttpResponseStatus status =
+                info.alive() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
         String cause = info.alive() ? "" : info.detail();
-        send(
-                response,
-                status,
-                ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
+        send(response, status, ReportJson.write(new Live(info.alive(), info.lifecycle(), cause)));
     }
 
     /// Answers a readiness check: 200 if the node should receive requests.
     private static void ready(Views views, ServerResponse response) {
         NodeReport report = views.report();
-        HttpResponseStatus status = report.ready() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+        HttpResponseStatus status =
+                report.ready() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
         send(
                 response,
                 status,

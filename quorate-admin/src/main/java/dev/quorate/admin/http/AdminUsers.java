@@ -39,8 +39,9 @@ public final class AdminUsers {
         /// All settings by name.
         SortedMap<String, String> all();
 
-        /// Changes a setting.
-        void set(String name, String value);
+        /// Changes a setting if its current value in the cluster is `before`. Otherwise returns
+        /// false, and [#all] has the current value.
+        boolean replace(String name, String before, String after);
 
         /// Waits until [#all] has every earlier change; false if that cannot be confirmed.
         default boolean confirm() {
@@ -143,21 +144,25 @@ public final class AdminUsers {
             throw new IllegalArgumentException(
                     "A user's name has 1 to 64 letters, digits, dots, hyphens and underscores.");
         }
-        if (!store.all().getOrDefault(PREFIX + name, "").isEmpty()) {
+        if (!store.replace(PREFIX + name, "", role.text() + " " + credential)) {
             throw new IllegalArgumentException(
                     "There is already a user " + name + ": remove it first.");
         }
-        store.set(PREFIX + name, role.text() + " " + credential);
     }
 
     /// Removes a user.
     ///
     /// @throws IllegalArgumentException if there is none of this name
     void remove(String name) {
-        if (store.all().getOrDefault(PREFIX + name, "").isEmpty()) {
+        String before = "";
+        if (NAME.matcher(name).matches()) {
+            do {
+                before = store.all().getOrDefault(PREFIX + name, "");
+            } while (!store.replace(PREFIX + name, before, ""));
+        }
+        if (before.isEmpty()) {
             throw new IllegalArgumentException("There is no user " + name + ".");
         }
-        store.set(PREFIX + name, "");
     }
 
     private static String hash(String token) {

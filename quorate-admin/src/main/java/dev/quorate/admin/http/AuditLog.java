@@ -16,8 +16,6 @@ final class AuditLog {
     private int unknown;
     private long omitted;
 
-    
-
     AuditLog(Consumer<String> lines, LongSupplier nanos) {
         this.lines = lines;
         this.nanos = nanos;

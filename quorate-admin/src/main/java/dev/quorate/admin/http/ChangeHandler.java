@@ -1,12 +1,12 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.SecurityDocument.Problem;
 import dev.quorate.node.MembershipRefused;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.SecurityRefused;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 
 /// Handles requests that change the cluster. They are answered with JSON.
@@ -27,7 +27,10 @@ record ChangeHandler(Change change) implements HttpRules.RouteHandler {
             String body = request.body();
             send(response, HttpResponseStatus.OK, change.apply(request, body));
         } catch (MembershipRefused | SecurityRefused e) {
-            send(response, HttpResponseStatus.CONFLICT, new Problem(String.valueOf(e.getMessage())));
+            send(
+                    response,
+                    HttpResponseStatus.CONFLICT,
+                    new Problem(String.valueOf(e.getMessage())));
         } catch (RejectedException e) {
             // the position in a batch means nothing to the user
             String cause = String.valueOf(e.getMessage()).replaceFirst(BATCH, "");

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
 import dev.quorate.admin.http.InMemoryHttp.HttpCall;
 import dev.quorate.node.ClusterView;
@@ -9,6 +8,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,16 +45,20 @@ public final class ForwardingService implements HttpService {
     private void handle(ServerRequest request, ServerResponse response) {
         AdminRoute<?, ?> route = AdminApi.find(method(request), request.path());
         if (route == null) {
-            return; } if (request.parameter(PARAMETER).isPresent()) {
+            return;
+        }
+        if (request.parameter(PARAMETER).isPresent()) {
             toNamedNode(request, response);
-        } else if (peers.isAvailable()) { toNeededNode(route, request, response);
+        } else if (peers.isAvailable()) {
+            toNeededNode(route, request, response);
         }
     }
 
     private void toNamedNode(ServerRequest request, ServerResponse response) {
         NodeId target = nodeIn(request, PARAMETER);
         if (target == null) {
-            response.problem( HttpResponseStatus.BAD_REQUEST, "\"node\" must be a node's id, such as 2.");
+            response.problem(
+                    HttpResponseStatus.BAD_REQUEST, "\"node\" must be a node's id, such as 2.");
         } else if (target.equals(node.view().self())) {
             response.header(ANSWERED_BY, Long.toString(target.value()));
         } else if (node.view().node(target) == null) {
@@ -76,32 +80,40 @@ public final class ForwardingService implements HttpService {
     }
 
     /// Sends no reply if this node's route is to answer.
-private void toNeededNode(AdminRoute<?, ?> route, ServerRequest request, ServerResponse response) {
-NodeId target = null;
-Object document = null;
-if (route.equals(AdminApi.GROUPS)) {
-GroupsDocument other = fromMetadataLeader(AdminApi.GROUPS);
-document = other == null ? null : GroupsDocument.of(node).withLoadOf(other);
-} else if (route.equals(AdminApi.VSHARDS)) {
-VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
-VShardsDocument own = VShardsDocument.of(node.view(), node.load());
-document = other == null ? null : new VShardsDocument(own.epoch(), own.groups(), other.loads());
-} else if (route.equals(AdminApi.PLAN)) {
-document = fromMetadataLeader(AdminApi.PLAN);
-} else if (route.equals(AdminApi.WHAT_IF)) {
-NodeId leaver = ifOther(nodeIn(request, "decommission"));
-document = leaver == null ? null : peers.read(leaver, route.query(request.rawQuery()));
-} else if (route.equals(AdminApi.GROUP_TRANSFER)) {
-Matcher group = GROUP.matcher(request.path());
-target = group.matches() ? leader(new GroupId(Long.parseLong(group.group(1)))) : null;
-} else if (route.equals(AdminApi.BACKUP_CANCEL)) {
-target = backupWriter();
-}
-target = ifOther(target);
-if (target != null) { forward(target, request, response); } else if (document != null) { ChangeHandler.send(response, HttpResponseStatus.OK, document); }
-}
+    private void toNeededNode(
+            AdminRoute<?, ?> route, ServerRequest request, ServerResponse response) {
+        NodeId target = null;
+        Object document = null;
+        if (route.equals(AdminApi.GROUPS)) {
+            GroupsDocument other = fromMetadataLeader(AdminApi.GROUPS);
+            document = other == null ? null : GroupsDocument.of(node).withLoadOf(other);
+        } else if (route.equals(AdminApi.VSHARDS)) {
+            VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
+            VShardsDocument own = VShardsDocument.of(node.view(), node.load());
+            document =
+                    other == null
+                            ? null
+                            : new VShardsDocument(own.epoch(), own.groups(), other.loads());
+        } else if (route.equals(AdminApi.PLAN)) {
+            document = fromMetadataLeader(AdminApi.PLAN);
+        } else if (route.equals(AdminApi.WHAT_IF)) {
+            NodeId leaver = ifOther(nodeIn(request, "decommission"));
+            document = leaver == null ? null : peers.read(leaver, route.query(request.rawQuery()));
+        } else if (route.equals(AdminApi.GROUP_TRANSFER)) {
+            Matcher group = GROUP.matcher(request.path());
+            target = group.matches() ? leader(new GroupId(Long.parseLong(group.group(1)))) : null;
+        } else if (route.equals(AdminApi.BACKUP_CANCEL)) {
+            target = backupWriter();
+        }
+        target = ifOther(target);
+        if (target != null) {
+            forward(target, request, response);
+        } else if (document != null) {
+            ChangeHandler.send(response, HttpResponseStatus.OK, document);
+        }
+    }
 
-private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
+    private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
         NodeId leader = ifOther(leader(GroupId.METADATA));
         return leader == null ? null : peers.read(leader, route);
     }
@@ -146,7 +158,9 @@ private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
         } catch (RejectedException e) {
             answer =
                     HttpAnswer.problem(
-                            isRead ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.GATEWAY_TIMEOUT,
+                            isRead
+                                    ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                                    : HttpResponseStatus.GATEWAY_TIMEOUT,
                             "Node %d has not replied over its link%s: %s"
                                     .formatted(
                                             target.value(),
@@ -172,6 +186,4 @@ private <R> @Nullable R fromMetadataLeader(AdminRoute<?, R> route) {
             return null;
         }
     }
-
-    
 }

@@ -3,16 +3,20 @@ package dev.quorate.admin.http;
 import dev.quorate.admin.http.AdminRequests.MergeTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.node.MembershipRefused;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.IdText;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /// The groups of data, and moves of vShards, over HTTP. [AdminAccess] decides who may use them.
 public final class GroupsService implements HttpService {
+    private static final Duration CONFIRM = Duration.ofSeconds(5);
+
     private final Quorate node;
 
     public GroupsService(Quorate node) {
@@ -74,6 +78,10 @@ public final class GroupsService implements HttpService {
 
         int first = range.begin();
         int last = range.end();
+        if (!node.settings().confirm(CONFIRM)) {
+            throw new MembershipRefused(
+                    "No move was cancelled: group 0 does not answer. Retry later.");
+        }
         long cancelled =
                 node.vshards().moves().stream()
                         .filter(move -> move.to().equals(target))

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.RequestHistory.Interval;
 import dev.quorate.node.Quorate;
 import dev.quorate.query.Budget;
@@ -10,6 +9,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,20 +1,10 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.SecurityDocument.Problem;
-import java.io.ByteArrayOutputStream;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
-import java.security.Principal;
-import java.security.cert.Certificate;
-import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Gives requests to the routes without a socket, and without a role check. Thread-safe.
 final class InMemoryHttp {
@@ -38,18 +28,27 @@ final class InMemoryHttp {
         }
     }
 
-    InMemoryHttp(HttpService routes) { rules = new HttpRules().register(routes); }
+    InMemoryHttp(HttpService routes) {
+        rules = new HttpRules().register(routes);
+    }
 
-/// Runs the route on the calling thread.
-HttpAnswer execute(HttpCall call) {
-HttpHeaders headers = new DefaultHttpHeaders();
-if (call.hasActionHeader()) { headers.set(AdminRoutes.ACTION_HEADER, "1"); }
-ServerRequest request;
-try { request = ServerRequest.of(call.method(), call.target(), headers, call.body()); } catch (IllegalArgumentException _) {
-return HttpAnswer.problem(HttpResponseStatus.BAD_REQUEST, "The URL is malformed.");
-}
-ServerResponse response = new ServerResponse();
-rules.handle(request, response);
-return new HttpAnswer(response.status().code(), response.headers().get("Content-Type", "text/plain"), new String(response.body(), StandardCharsets.UTF_8));
-}
+    /// Runs the route on the calling thread.
+    HttpAnswer execute(HttpCall call) {
+        HttpHeaders headers = new DefaultHttpHeaders();
+        if (call.hasActionHeader()) {
+            headers.set(AdminRoutes.ACTION_HEADER, "1");
+        }
+        ServerRequest request;
+        try {
+            request = ServerRequest.of(call.method(), call.target(), headers, call.body());
+        } catch (IllegalArgumentException _) {
+            return HttpAnswer.problem(HttpResponseStatus.BAD_REQUEST, "The URL is malformed.");
+        }
+        ServerResponse response = new ServerResponse();
+        rules.handle(request, response);
+        return new HttpAnswer(
+                response.status().code(),
+                response.headers().get("Content-Type", "text/plain"),
+                new String(response.body(), StandardCharsets.UTF_8));
+    }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
 import dev.quorate.admin.http.AdminRequests.CaSource;
 import dev.quorate.admin.http.AdminRequests.KeyRevocation;
 import dev.quorate.admin.http.AdminRequests.NoFields;
@@ -13,6 +12,7 @@ import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.NodeId;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -26,8 +26,7 @@ public final class UsersService implements HttpService {
     public void routing(HttpRules rules) {
         AdminApi.USERS.serve(rules, () -> new UsersDocument(users.all()));
         AdminApi.USER_ADD.serve(rules, (_, body) -> add(body));
-        AdminApi.USER_REMOVE.serve(
-                rules, (request, _) -> remove(request.variable("name")));
+        AdminApi.USER_REMOVE.serve(rules, (request, _) -> remove(request.variable("name")));
     }
 
     private NewUser add(UserDetails body) throws IOException {

@@ -21,12 +21,11 @@ class AdminPeersTest {
         try (Quorate node = Quorate.startSingle(directory, Services.of());
                 AdminPeers peers = new AdminPeers(node)) {
             peers.serve(rules ->
-                    rules.route("POST",
+                    rules.route(
+                            "POST",
                             "/echo",
                             (request, response) ->
-                                    response.send(
-                                            runs.incrementAndGet()
-                                                    + request.body())));
+                                    response.send(runs.incrementAndGet() + request.body())));
 
             assertThat(peers.start(new Forwarded(7, change)).get().body())
                     .isEqualTo("1" + change.body());

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +161,114 @@ class AdminServerTest {
         assertThat(AdminToken.read(directory).header()).isEqualTo("Bearer s3cret");
         assertThat(AdminToken.of("\uFEFFs3cret\r").header()).isEqualTo("Bearer s3cret");
         assertThatThrownBy(AdminToken.of("s3cret\nmore")::header).hasMessageNotContaining("s3cret");
+    }
+
+    private static Socket send(AdminServer server, String request) throws IOException {
+        Socket socket = new Socket(ANY_PORT.getAddress(), URI.create(server.url()).getPort());
+        socket.setSoTimeout(50_000);
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static int statusOf(Socket socket) throws IOException {
+        return Integer.parseInt(
+                new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
+    }
+
+    @Test
+    void aUserWhoIsRemovedWhileSendingABodyIsRefused() throws Exception {
+        AdminUsers users = new AdminUsers(new Settings());
+        String body = "{\"name\":\"eve\",\"role\":\"admin\"}";
+        String head =
+                "POST /v1/users HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n"
+                        .formatted(users.add("ann", AdminRole.ADMIN), body.length());
+        try (AdminServer server = start(ANY_PORT, null, AdminToken.of("t"), users);
+                Socket slow = send(server, head)) {
+            assertThat(statusOf(slow)).isEqualTo(100);
+            slow.getInputStream().skipNBytes(" Continue\r\n\r\n".length());
+            users.remove("ann");
+            slow.getOutputStream().write(body.getBytes(UTF_8));
+
+            assertThat(statusOf(slow)).isEqualTo(401);
+            assertThat(users.all()).isEmpty();
+        }
+    }
+
+    @Test
+    void malformedOrLargeRequestsAndFailuresGetTheirStatus() throws Exception {
+        String rest = " HTTP/1.1\r\nHost: h\r\nAuthorization: Bearer t\r\n";
+        String large = "x".repeat(AdminServer.REQUEST_BYTES_MAX + 1);
+        Map<String, Integer> expected =
+                Map.of(
+                        "POST /v1/users" + rest + "Content-Length: 16385\r\n\r\n", 413,
+                        "POST /v1/users"
+                                        + rest
+                                        + "Transfer-Encoding: chunked\r\n\r\n4001\r\n"
+                                        + large,
+                                413,
+                        "GET /metrics" + rest + "X: " + large + "\r\n\r\n", 400,
+                        "GET /%zz" + rest + "\r\n", 400,
+                        "POST /v1/nodes/2%252Fremove%3F/drain" + rest + "\r\n", 400,
+                        "GET /none" + rest + "\r\n", 404,
+                        "GET //v1/vshards" + rest + "\r\n", 200,
+                        "GET /v1/status" + rest + "\r\n", 500);
+        try (AdminServer server =
+                start(ANY_PORT, null, AdminToken.of("t"), new AdminUsers(new Settings()))) {
+            for (var one : expected.entrySet()) {
+                try (Socket socket = send(server, one.getKey())) {
+                    assertThat(statusOf(socket))
+                            .as("%.100s", one.getKey())
+                            .isEqualTo(one.getValue());
+                }
+            }
+        }
+    }
+
+    @Test
+    void pipelinedRequestsAreAnsweredInOrderAfterAHalfClose() throws Exception {
+        String rest = " HTTP/1.1\r\nHost: h\r\n\r\n";
+        try (AdminServer server =
+                        start(ANY_PORT, null, AdminToken.of("t"), new AdminUsers(new Settings()));
+                Socket socket =
+                        send(
+                                server,
+                                "HEAD /health/live"
+                                        + rest
+                                        + "GET /v1/users"
+                                        + rest
+                                        + "GET /metrics"
+                                        + rest)) {
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(UTF_8)
+                    .containsSubsequence(
+                            "200 OK", "\r\n\r\nHTTP/1.1 401", "200 OK", "quorate_ready 1");
+        }
+    }
+
+    @Test
+    void aClientBeyondTheLimitOfConnectionsWaitsForAFreeOne() throws Exception {
+        String request = "GET /metrics HTTP/1.1\r\nHost: h\r\n\r\n";
+        List<Socket> sockets = new ArrayList<>();
+        try (AdminServer server =
+                start(ANY_PORT, null, AdminToken.of("t"), new AdminUsers(new Settings()))) {
+            while (sockets.size() < AdminServer.CONNECTIONS_MAX) {
+                sockets.add(send(server, request));
+                assertThat(statusOf(sockets.getLast())).isEqualTo(200);
+            }
+            sockets.add(send(server, request));
+            sockets.getLast().setSoTimeout(200);
+            assertThatThrownBy(() -> statusOf(sockets.getLast()))
+                    .isInstanceOf(SocketTimeoutException.class);
+
+            sockets.getFirst().close();
+            sockets.getLast().setSoTimeout(50_000);
+            assertThat(statusOf(sockets.getLast())).isEqualTo(200);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
     }
 
     /// A server that takes all requests for those of other hosts.
@@ -385,8 +495,9 @@ class AdminServerTest {
         }
 
         @Override
-        public void set(String name, String value) {
-            values.put(name, value);
+        public boolean replace(String name, String before, String after) {
+            values.putIfAbsent(name, "");
+            return values.replace(name, before, after);
         }
     }
 

@@ -3,7 +3,6 @@ package dev.quorate.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +125,4 @@ class OpenApiTest {
     private static String name(AdminRoute<?, ?> route) {
         return route.path() + " " + route.method();
     }
-
-    
 }

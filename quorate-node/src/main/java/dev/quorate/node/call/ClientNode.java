@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ public record ClientNode(
         Scheduler scheduler,
         Function<GroupId, ReplicatedGroup> groups,
         StateMachineFactory machines,
-        Versions versions) {
+        Versions versions,
+        IntSupplier clusterVersion) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).
     public interface Versions {
         /// For clusters whose nodes all run the same program.

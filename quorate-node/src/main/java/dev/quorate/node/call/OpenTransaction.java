@@ -6,10 +6,12 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.node.Transaction;
 import dev.quorate.service.CommandRefused;
+import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
 import dev.quorate.service.WorkingKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.Set;
 import java.util.function.Function;
@@ -43,7 +45,15 @@ final class OpenTransaction implements Transaction {
                 copy -> {
                     int version = service.commands().versionOf(command);
                     scope.requireActive(service, version);
-                    return workspace.apply(copy, service.commands().encode(command), version);
+                    // transactions exist from cluster version 4 on
+                    int field =
+                            DataVersion.of(
+                                    version,
+                                    Math.max(ClusterVersion.V4, node.clusterVersion().getAsInt()));
+                    return workspace.apply(
+                            copy,
+                            DataVersion.codec(service.commands(), field).encode(command),
+                            field);
                 });
     }
 

@@ -4,13 +4,16 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.feed.ApplierCursor;
 import dev.quorate.feed.Delivery;
 import dev.quorate.feed.MetadataBacklog;
+import dev.quorate.metadata.InstallUnsupported;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -38,6 +41,11 @@ public final class Appliers {
     interface Source {
         /// What follows a position; null for nothing yet.
         @Nullable Delivery after(long position);
+
+        /// Whether there is nothing to apply after a position, up to an index that the node has.
+        default boolean isEmptyBetween(long position, long index) {
+            return false;
+        }
     }
 
     /// @param nanos the monotonic clock
@@ -79,6 +87,38 @@ public final class Appliers {
 
     synchronized @Nullable Delivery allAfter(long position) {
         return backlog.after(position);
+    }
+
+    private synchronized @Nullable Delivery firstEntries() {
+        return backlog.entriesAfter(0);
+    }
+
+    /// Whether this node has an applier, and all of them have applied their entries up to an index.
+    synchronized boolean haveApplied(long index) {
+        return Math.min(index(), zero.view().index()) >= index
+                && !feeds.isEmpty()
+                && feeds.keySet().stream().allMatch(feed -> feed.hasApplied(index));
+    }
+
+    /// See [ClusterMetadata#awaitApplied].
+    synchronized boolean awaitApplied(long index, long untilNanos) throws InterruptedException {
+        while (!haveApplied(index)) {
+            if (isClosed) {
+                throw new UnknownException(
+                        "the node has stopped before entry " + index + " was applied");
+            }
+            for (Feed feed : feeds.keySet()) {
+                if (!feed.failure.isEmpty() && !feed.hasApplied(index)) {
+                    throw new IllegalStateException(feed.failure);
+                }
+            }
+            long leftNanos = untilNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, PAUSE.toNanos()));
+        }
+        return true;
     }
 
     /// @param kind names the source in messages
@@ -129,9 +169,12 @@ public final class Appliers {
             this.source = source;
         }
 
-        void run() throws InterruptedException {
+        void run() {
             try {
-                while (isOpen(this) && !Thread.currentThread().isInterrupted()) {
+                while (isOpen(this)) {
+                    if (Thread.interrupted()) {
+                        throw new InterruptedException("its thread was interrupted");
+                    }
                     long seen = index();
                     Delivery next = source.after(cursor.position());
                     if (next != null) {
@@ -142,15 +185,24 @@ public final class Appliers {
                         awaitBeyond(seen);
                     }
                 }
-            } catch (RuntimeException | Error thrown) {
+            } catch (Throwable thrown) {
                 if (isOpen(this)) {
                     failure =
                             "%s failed after entry %d and gets no more entries until it is registered again: %s"
                                     .formatted(name, cursor.position(), thrown);
                     LOG.error("Applier stopped: {}", failure);
-                    throw thrown;
+                    switch (thrown) {
+                        case RuntimeException unchecked -> throw unchecked;
+                        case Error error -> throw error;
+                        default -> throw new IllegalStateException(failure, thrown);
+                    }
                 }
             }
+        }
+
+        /// The position of a catalog applier stays behind entries that are not DDL.
+        boolean hasApplied(long index) {
+            return cursor.position() >= index || source.isEmptyBetween(cursor.position(), index);
         }
 
         private void deliver(Delivery next) {
@@ -164,8 +216,30 @@ public final class Appliers {
             synchronized (Appliers.this) {
                 cursor.offered(nanos.getAsLong());
             }
-            long reached = next.to(applier);
+            long reached;
+            try {
+                reached = next.to(applier);
+            } catch (InstallUnsupported unsupported) {
+                if (cursor.position() > 0 || !(next instanceof Delivery.State(var state))) {
+                    throw unsupported;
+                }
+                Delivery first = firstEntries();
+                if (first != null) {
+                    deliver(first);
+                    return;
+                }
+                if (state.view().catalogEntriesApplied() > 0) {
+                    throw unsupported;
+                }
+                LOG.warn(
+                        "Applier begins after entry {}: {} does not implement install, and earlier"
+                                + " entries are not kept; they had no DDL",
+                        state.index(),
+                        name);
+                reached = state.index();
+            }
             synchronized (Appliers.this) {
+                Appliers.this.notifyAll();
                 if (cursor.returned(next, reached)) {
                     return;
                 }

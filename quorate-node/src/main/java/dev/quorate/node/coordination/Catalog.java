@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// The application's catalog, such as the schema of a database: a log of changes that every node
 /// gets completely and in the same order. Their content is opaque to Quorate. Thread-safe.
@@ -152,14 +153,23 @@ public final class Catalog {
     /// @return ends with a [CompactedException] if entries after `after` are not kept, which
     ///   happens only if they were committed before the cluster was upgraded to version 2
     public Subscription register(MetadataApplier applier, long after) {
-        return appliers.start(
-                "catalog",
-                applier,
-                after,
-                position -> {
-                    List<CommittedEntry> entries = entriesAfter(position, metadata.view());
-                    return entries.isEmpty() ? null : new Delivery.Entries(entries);
-                });
+        return appliers.start("catalog", applier, after, new DdlSource());
+    }
+
+    private final class DdlSource implements Appliers.Source {
+        @Override
+        public @Nullable Delivery after(long position) {
+            List<CommittedEntry> entries = entriesAfter(position, metadata.view());
+            return entries.isEmpty() ? null : new Delivery.Entries(entries);
+        }
+
+        @Override
+        public boolean isEmptyBetween(long position, long index) {
+            CatalogHistory history = metadata.view().catalog();
+            return position >= history.begins()
+                    && history.entriesAfter(position, 1).stream()
+                            .allMatch(next -> next.index() > index);
+        }
     }
 
     private static List<CommittedEntry> entriesAfter(long applied, MetadataView view) {

@@ -64,7 +64,7 @@ public final class ClusterUpgrade {
     /// @return the version in use
     /// @throws RejectedException if a node with an older build has joined meanwhile
     public int complete() {
-        MetadataEntry.ClusterVersionBump raise = Upgrade.finalization(metadata.view());
+        MetadataEntry.ClusterVersionBump raise = Upgrade.finalization(metadata.current());
         if (raise != null) {
             int target = raise.to();
             try {

@@ -1,13 +1,16 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.coordination.CoordinationCall;
 import dev.quorate.coordination.Coordinator;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -16,6 +19,7 @@ final class MetadataClient {
     /// The limit unless the caller chooses another: long enough for several elections.
     static final Duration LIMIT = Duration.ofSeconds(25);
 
+    private static final Duration RETRY = Duration.ofMillis(20);
     private static final long WAIT_NANOS_MAX = 1_000_000_000;
 
     private final GroupZero zero;
@@ -58,6 +62,41 @@ final class MetadataClient {
 
     MetadataView view() {
         return zero.view();
+    }
+
+    /// Waits until [#view] has every change that was made before the call, on any node.
+    ///
+    /// @return false if group 0 has not confirmed that in time
+    boolean confirm(Duration wait) {
+        long untilNanos = System.nanoTime() + Coordinator.nanos(wait);
+        for (long left = Coordinator.nanos(wait);
+                left > 0 && !isStopped() && !Thread.currentThread().isInterrupted();
+                left = untilNanos - System.nanoTime()) {
+            if (zero.confirmOwnReplica(Duration.ofNanos(Math.min(left, LIMIT.toNanos())))) {
+                return true;
+            }
+            LockSupport.parkNanos(RETRY.toNanos());
+        }
+        return false;
+    }
+
+    /// The view after a linearizable read, for a call whose result depends on it.
+    ///
+    /// @throws RejectedException if group 0 does not confirm it within this client's limit
+    MetadataView current() {
+        if (!confirm(limit())) {
+            throw new RejectedException(
+                    new Outcome.Rejected(
+                            Outcome.Code.NO_LEADER,
+                            Outcome.Retry.LATER,
+                            /* leader= */ null,
+                            isStopped()
+                                    ? loop.whyStopped()
+                                    : "group 0 has not confirmed this node's metadata, so nothing"
+                                            + " was changed: retry when a majority of its nodes is"
+                                            + " reachable"));
+        }
+        return view();
     }
 
     /// The cluster's time, in microseconds since the epoch.

@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataCodec;
@@ -18,7 +19,6 @@ import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /// Settings of the whole cluster: short texts that every node has in memory, and can watch.
@@ -26,8 +26,6 @@ import java.util.function.BiConsumer;
 ///
 /// Names that begin with `cluster.` belong to Quorate, which checks their values.
 public final class SharedSettings {
-
-    private static final Duration RETRY = Duration.ofMillis(20);
 
     private final GroupZero zero;
     private final MetadataClient metadata;
@@ -65,16 +63,7 @@ public final class SharedSettings {
     ///
     /// @return false if group 0 has not confirmed that in time
     public boolean confirm(Duration limit) {
-        long untilNanos = System.nanoTime() + limit.toNanos();
-        for (long left = limit.toNanos();
-                left > 0 && !metadata.isStopped() && !Thread.currentThread().isInterrupted();
-                left = untilNanos - System.nanoTime()) {
-            if (zero.confirmOwnReplica(Duration.ofNanos(left))) {
-                return true;
-            }
-            LockSupport.parkNanos(RETRY.toNanos());
-        }
-        return false;
+        return metadata.confirm(limit);
     }
 
     /// Names the missing voters of group 0, if [#confirm] has last failed for lack of them;
@@ -98,7 +87,35 @@ public final class SharedSettings {
     public void set(String name, String value) {
         MetadataClient call = metadata.forOneCall();
         makeRoom(call, name);
-        long _ = call.commit(new SetClusterSetting(name, value));
+        SetClusterSetting change = new SetClusterSetting(name, value);
+        if (call.view().version() >= ClusterVersion.V4
+                && !name.isEmpty()
+                && name.length() <= RegistryKey.TEXT_LENGTH_MAX) {
+            try {
+                long _ = call.commit(versioned(change, RegistryChange.ANY));
+                return;
+            } catch (RejectedException refused) {
+                // a full registry must not block settings, and an invalid value is refused below
+                if (refused.outcome().code() != Outcome.Code.REFUSED) {
+                    throw refused;
+                }
+            }
+        }
+        long _ = call.commit(change);
+    }
+
+    /// The change together with a new version of its setting. The entry of a setting has no
+    /// condition, but that of the registry has one.
+    private static MetadataEntry versioned(SetClusterSetting change, long expected) {
+        return new MetadataEntry.Batch(
+                List.of(
+                        new RegistryChange.Put(
+                                keyOf(change.key()), Bytes.EMPTY, /* owner= */ null, expected),
+                        change));
+    }
+
+    private static RegistryKey keyOf(String name) {
+        return new RegistryKey(Leftovers.SETTING, name, "");
     }
 
     /// Frees the quota of deleted settings before a new one needs it.
@@ -111,8 +128,9 @@ public final class SharedSettings {
 
     /// Changes a setting if it still has a certain value. Blocks until this node has the new value.
     ///
-    /// If several nodes replace the same value at the same time, one of them succeeds. Changes by
-    /// [#set], and those before cluster version 2, are not noticed if they are made at that moment.
+    /// The comparison uses the current value in group 0. If several nodes replace the same value at
+    /// the same time, one of them succeeds. Before cluster version 5, a [#set] at that very moment
+    /// may go unnoticed.
     ///
     /// @param before the value that the change is based on; empty for a setting that was never set
     /// @return false if the setting has another value, which this node has then
@@ -123,12 +141,15 @@ public final class SharedSettings {
     }
 
     private static boolean replace(MetadataClient call, String name, String before, String after) {
-        makeRoom(call, name);
-        MetadataView view = call.view();
+        MetadataView view = call.current();
         if (!view.settings().getOrDefault(name, "").equals(before)) {
             return false;
         }
-        RegistryKey key = new RegistryKey(Leftovers.SETTING, name, "");
+        if (before.equals(after)) {
+            return true;
+        }
+        makeRoom(call, name);
+        RegistryKey key = keyOf(name);
         long seen = versionOf(key, view);
         if (seen == RegistryChange.ABSENT
                 && !before.isEmpty()
@@ -140,12 +161,7 @@ public final class SharedSettings {
                                     key, Bytes.EMPTY, /* owner= */ null, RegistryChange.ANY));
             return replace(call, name, before, after);
         }
-        // the entry of the setting has no condition, but that of the registry has one
-        MetadataEntry change =
-                new MetadataEntry.Batch(
-                        List.of(
-                                new RegistryChange.Put(key, Bytes.EMPTY, /* owner= */ null, seen),
-                                new SetClusterSetting(name, after)));
+        MetadataEntry change = versioned(new SetClusterSetting(name, after), seen);
         if (MetadataCodec.versionOf(change) > view.version()) {
             long _ = call.commit(new SetClusterSetting(name, after));
             return true;
@@ -155,7 +171,8 @@ public final class SharedSettings {
             return true;
         } catch (RejectedException refused) {
             if (refused.outcome().retry() != Retry.NEVER && versionOf(key, call.view()) != seen) {
-                return false;
+                // the other change may have written the same value
+                return replace(call, name, before, after);
             }
             throw refused;
         }

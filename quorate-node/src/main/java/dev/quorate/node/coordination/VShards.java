@@ -75,7 +75,7 @@ public final class VShards {
 
     /// Starts to move several vShards to a group, all or none.
     public void move(List<VShardId> vshards, GroupId target) {
-        MetadataView view = metadata.view();
+        MetadataView view = metadata.current();
         List<MetadataEntry> moves = new ArrayList<>();
         Map<GroupId, List<VShardId>> sources = new TreeMap<>();
         for (VShardId vshard : vshards) {
@@ -116,7 +116,7 @@ public final class VShards {
         if (shift.to() == null) {
             create(shift.from(), _ -> shift.vshards(), shift.cause());
         } else {
-            metadata.commit(shift.entry(metadata.view()));
+            metadata.commit(shift.entry(metadata.current()));
         }
     }
 
@@ -150,7 +150,7 @@ public final class VShards {
 
     /// Abandons a move, unless the vShard has already been handed over.
     public void cancel(VShardId vshard) {
-        VShardMoves.Row row = metadata.view().vshardMoves().row(vshard);
+        VShardMoves.Row row = metadata.current().vshardMoves().row(vshard);
         if (row != null) {
             metadata.commit(new VShardMove.Cancel(vshard, row.epoch()));
         }
@@ -175,7 +175,7 @@ public final class VShards {
     ///   for none
     /// @throws IllegalArgumentException if they are invalid, or too few nodes satisfy them
     public void constrain(@Nullable GroupId group, String conditions) {
-        MetadataView view = metadata.view();
+        MetadataView view = metadata.current();
         if (Upgrade.reachable(view) < PlacementConstraints.VERSION) {
             throw new IllegalArgumentException(
                     "Some nodes have an older build, which ignores constraints. Upgrade them"
@@ -194,7 +194,7 @@ public final class VShards {
     public void merge(GroupId group, GroupId into) {
         requireMovable(group, "merged");
         String cause = "an operator has merged the groups";
-        metadata.commit(GroupMerges.beginning(metadata.view(), group, into, cause));
+        metadata.commit(GroupMerges.beginning(metadata.current(), group, into, cause));
     }
 
     /// The groups that are being merged, each with the group that gets its vShards.
@@ -249,7 +249,7 @@ public final class VShards {
             GroupId like, Function<MetadataView, List<VShardId>> taken, String cause) {
         MetadataClient call = metadata.forOneCall();
         while (true) {
-            MetadataView view = metadata.view();
+            MetadataView view = call.current();
             GroupId next = view.routing().nextGroup();
             try {
                 call.commit(HotGroup.creation(view, like, taken.apply(view), cause));

@@ -170,7 +170,7 @@ public final class ClusterSecurity implements AutoCloseable {
     /// @return SHA-256 of the staged root
     public Bytes stageAuthority(@Nullable Path brought) {
         ClusterId cluster = identity.now().name().cluster();
-        CaCertificate staged = groupZero.view().trust().staged();
+        CaCertificate staged = current().trust().staged();
         if (staged != null && brought == null) {
             throw new SecurityRefused(
                     staged + " is staged already; finalize or abandon that change first.");
@@ -259,7 +259,7 @@ public final class ClusterSecurity implements AutoCloseable {
     ///
     /// @param id the first hexadecimal digits of the token's hash, enough to be unique
     public void revokeToken(String id) {
-        MetadataView view = groupZero.view();
+        MetadataView view = current();
         List<JoinTokenState> found =
                 view.tokens().tokens().stream()
                         .filter(token -> SecurityView.hex(token.hash()).startsWith(id))
@@ -281,8 +281,17 @@ public final class ClusterSecurity implements AutoCloseable {
         renewer.close();
     }
 
+    /// The view with every change that was made before the call, on any node.
+    private MetadataView current() {
+        MetadataView view = groupZero.confirmed(Duration.ofSeconds(5));
+        if (view == null) {
+            throw new SecurityRefused("Nothing was changed: group 0 does not answer. Retry later.");
+        }
+        return view;
+    }
+
     private Bytes stagedHash() {
-        CaCertificate staged = groupZero.view().trust().staged();
+        CaCertificate staged = current().trust().staged();
         if (staged == null) {
             throw new SecurityRefused("No change of the authority is in progress.");
         }

@@ -3,44 +3,52 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.service.Codec;
+import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON of one type.
 ///
 /// @param older null if this is the codec for older releases
+/// @param stricter null if this is the strict codec, or that for older releases
 /// @param marks wraps a generator
+/// @param values null if they need no check
+/// @param fallback decodes data that the reader cannot; gives null if it cannot either
 record JsonCodec<T extends @Nullable Object>(
         ObjectReader reader,
         ObjectWriter writer,
         SinceVersions versions,
         @Nullable Codec<T> older,
-        UnaryOperator<JsonGenerator> marks)
+        @Nullable Codec<T> stricter,
+        UnaryOperator<JsonGenerator> marks,
+        @Nullable ValueCheck values,
+        Function<Bytes, @Nullable T> fallback)
         implements Codec<T> {
-    static <T extends @Nullable Object> Codec<T> of(
-            ObjectMapper mapper,
-            JavaType type,
-            SinceVersions versions,
-            @Nullable Codec<T> older,
-            UnaryOperator<JsonGenerator> marks) {
-        return new JsonCodec<>(
-                mapper.readerFor(type).withAttribute(CompositeKeys.MAPPER, mapper),
-                mapper.writerFor(type).withAttribute(CompositeKeys.MAPPER, mapper),
-                versions,
-                older,
-                marks);
-    }
 
     @Override
     public Bytes encode(T value) {
+        Bytes encoded = encodeUnchecked(value);
+        try {
+            if (values != null) {
+                values.check(value, reader.getValueType());
+            }
+        } catch (IOException failure) {
+            throw new IllegalArgumentException(
+                    "cannot be written as JSON: " + cause(failure), failure);
+        }
+        return encoded;
+    }
+
+    @Override
+    public Bytes encodeUnchecked(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = marks.apply(writer.createGenerator(bytes))) {
             writer.writeValue(out, value);
@@ -60,6 +68,13 @@ record JsonCodec<T extends @Nullable Object>(
         try {
             return reader.with(own).withAttribute(OrderReader.SOURCE, source).readValue(source);
         } catch (IOException failure) {
+            if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
+                throw unknown;
+            }
+            T other = fallback.apply(encoded);
+            if (other != null) {
+                return other;
+            }
             throw new IllegalArgumentException(
                     "cannot be read as JSON: " + cause(failure), failure);
         }
@@ -89,5 +104,10 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public Codec<T> legacy() {
         return older == null ? this : older;
+    }
+
+    @Override
+    public Codec<T> strict() {
+        return stricter == null ? this : stricter;
     }
 }

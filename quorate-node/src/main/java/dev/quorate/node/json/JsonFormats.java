@@ -2,18 +2,23 @@ package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.DeserializerFactoryConfig;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -21,12 +26,13 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The mappers of services. Their modules are fixed, so the format does not depend on the class
-/// path.
+/// The mappers of services. Their modules are fixed; [ClassPathModules] has the exception.
 public final class JsonFormats {
     /// What is encoded.
     public enum Use {
@@ -42,6 +48,9 @@ public final class JsonFormats {
     private static final Logger LOG = LoggerFactory.getLogger(JsonFormats.class);
 
     private final List<Module> modules;
+    private final boolean areFound;
+    private final @Nullable ClassPathModules fallback;
+    private final Map<Use, ObjectMapper> strict = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> current = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> legacy = new ConcurrentHashMap<>();
 
@@ -49,7 +58,16 @@ public final class JsonFormats {
     ///
     /// @param modules those that the application adds
     public JsonFormats(List<? extends Module> modules) {
+        this(modules, /* areFound= */ false, /* fallback= */ null);
+    }
+
+    /// @param areFound whether the modules are from the class path
+    /// @param fallback reads what these formats cannot
+    JsonFormats(
+            List<? extends Module> modules, boolean areFound, @Nullable ClassPathModules fallback) {
         this.modules = List.copyOf(modules);
+        this.areFound = areFound;
+        this.fallback = fallback;
     }
 
     /// The codec of a type.
@@ -61,15 +79,61 @@ public final class JsonFormats {
         TypeCheck check = TypeCheck.of(mapper, type, name);
         check.warnings().forEach(warning -> LOG.warn("Type may not load back equal: {}", warning));
         SinceVersions versions = new SinceVersions(mapper, check.version());
+        ValueCheck values = check.hasBeans() ? new ValueCheck(mapper) : null;
+        // other values may be replies, whose encoding must not fail where earlier releases succeed
+        ValueCheck states = use == Use.STATE ? values : null;
+        UnaryOperator<JsonGenerator> marks = out -> new OrderWriter(out, use == Use.STATE);
+        Function<Bytes, @Nullable T> other =
+                fallback == null ? _ -> null : fallback.<T>reader(use, type, name);
+        ObjectMapper old = legacy.computeIfAbsent(use, this::legacyMapper);
+        ObjectMapper exact =
+                strict.computeIfAbsent(use, _ -> strictMapper(use, new BeanShapes(mapper)));
         Codec<T> older =
-                JsonCodec.of(
-                        legacy.computeIfAbsent(use, this::legacyMapper),
-                        type,
+                new JsonCodec<T>(
+                        reader(old, type),
+                        writer(old, type),
                         versions,
                         null,
-                        out -> out);
-        return JsonCodec.of(
-                mapper, type, versions, older, out -> new OrderWriter(out, use == Use.STATE));
+                        null,
+                        out -> out,
+                        states,
+                        other);
+        Codec<T> stricter =
+                new JsonCodec<T>(
+                        reader(exact, type),
+                        writer(check.hasUntyped() ? mapper : exact, type),
+                        versions,
+                        older,
+                        null,
+                        marks,
+                        values,
+                        _ -> null);
+        return new JsonCodec<T>(
+                reader(mapper, type),
+                writer(mapper, type),
+                versions,
+                older,
+                stricter,
+                marks,
+                states,
+                other);
+    }
+
+    private static ObjectReader reader(ObjectMapper mapper, JavaType type) {
+        return mapper.readerFor(type).withAttribute(CompositeKeys.MAPPER, mapper);
+    }
+
+    private static ObjectWriter writer(ObjectMapper mapper, JavaType type) {
+        return mapper.writerFor(type).withAttribute(CompositeKeys.MAPPER, mapper);
+    }
+
+    private ObjectMapper strictMapper(Use use, BeanShapes shapes) {
+        return currentMapper(use)
+                .clearProblemHandlers()
+                .addHandler(new UnknownFieldHandler(shapes, /* isStrict= */ true))
+                .registerModule(
+                        new SimpleModule("quorate-strict")
+                                .setSerializerModifier(new DerivedProperties(shapes)));
     }
 
     private ObjectMapper currentMapper(Use use) {
@@ -105,14 +169,24 @@ public final class JsonFormats {
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .build();
         OrderReaders readers = new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE);
-        return new ObjectMapper(factory, null, new DefaultDeserializationContext.Impl(readers))
-                .setAnnotationIntrospector(new SealedTypes())
-                .registerModules(
-                        new CollectionsModule(use),
-                        new Jdk8Module(),
-                        new JavaTimeModule(),
-                        new ParameterNamesModule())
-                .registerModules(modules)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        ObjectMapper mapper =
+                new ObjectMapper(factory, null, new DefaultDeserializationContext.Impl(readers))
+                        .setAnnotationIntrospector(new SealedTypes())
+                        .registerModules(
+                                new CollectionsModule(use),
+                                new Jdk8Module(),
+                                new JavaTimeModule(),
+                                new ParameterNamesModule())
+                        .registerModules(modules)
+                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        if (areFound) {
+            // the release that found modules did not use their annotations, which can rename
+            // properties
+            mapper.setAnnotationIntrospector(new SealedTypes());
+        }
+        return use == Use.REPLY
+                ? mapper
+                : mapper.addHandler(
+                        new UnknownFieldHandler(new BeanShapes(mapper), /* isStrict= */ false));
     }
 }

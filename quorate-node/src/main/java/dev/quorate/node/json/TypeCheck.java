@@ -26,6 +26,7 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.service.Since;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +47,8 @@ final class TypeCheck {
     private final Set<JavaType> seen = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private int version = 1;
+    private boolean hasUntyped;
+    private boolean hasBeans;
 
     private TypeCheck(ObjectMapper mapper, String name) {
         this.mapper = mapper;
@@ -71,6 +74,17 @@ final class TypeCheck {
         return warnings;
     }
 
+    /// Whether values need a [ValueCheck]. Records without getters do not.
+    boolean hasBeans() {
+        return hasBeans;
+    }
+
+    /// Whether some part is read as `Object`, or by a reader of the application. Such a reader may
+    /// use any property.
+    boolean hasUntyped() {
+        return hasUntyped;
+    }
+
     /// The highest [Since] anywhere in the type.
     int version() {
         return version;
@@ -79,6 +93,7 @@ final class TypeCheck {
     private void visit(JavaType type, String path) {
         Class<?> raw = type.getRawClass();
         if (raw == Object.class || raw == Number.class || raw == java.io.Serializable.class) {
+            hasUntyped = true;
             warnings.add(
                     describe(
                             type,
@@ -98,6 +113,8 @@ final class TypeCheck {
                 }
             } else if (!raw.isAnnotationPresent(JsonDeserialize.class)) {
                 visitParts(type, path);
+            } else {
+                hasUntyped = true;
             }
         } catch (JsonMappingException failure) {
             throw refusal(type, path, failure.getOriginalMessage());
@@ -125,6 +142,10 @@ final class TypeCheck {
             visitProperties(type, path);
         }
         JsonDeserializer<?> reader = readers.findContextualValueDeserializer(type, null);
+        hasUntyped |=
+                !reader.getClass()
+                        .getName()
+                        .matches("(com.fasterxml.jackson|dev.quorate.node.json)\\..*");
         if (reader instanceof AbstractDeserializer) {
             throw refusal(type, path, "its subclasses are not known; make it sealed");
         }
@@ -205,6 +226,11 @@ final class TypeCheck {
     }
 
     private void visitProperties(JavaType type, String path) {
+        hasBeans |=
+                !type.isRecordType()
+                        || Arrays.stream(type.getRawClass().getMethods())
+                                .anyMatch(
+                                        method -> method.getName().matches("(get(?!Class$)|is).+"));
         Set<String> known = new HashSet<>();
         BeanDescription bean = config.introspect(type);
         for (BeanPropertyDefinition property : bean.findProperties()) {
@@ -221,6 +247,8 @@ final class TypeCheck {
                 if (!member.hasAnnotation(JsonDeserialize.class)
                         && !member.hasAnnotation(JsonTypeInfo.class)) {
                     visit(property.getPrimaryType(), path + "." + property.getName());
+                } else {
+                    hasUntyped = true;
                 }
             }
         }

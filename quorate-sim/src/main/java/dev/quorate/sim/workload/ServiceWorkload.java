@@ -10,6 +10,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Transaction;
+import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
@@ -361,7 +362,8 @@ public final class ServiceWorkload implements SimWorkload, State {
                                     .encode(
                                             clusterVersion < ClusterVersion.V4
                                                     ? ServiceRequest.UNVERSIONED
-                                                    : service.version()),
+                                                    : DataVersion.of(
+                                                            service.version(), clusterVersion)),
                             level,
                             session,
                             answer -> {

@@ -1,0 +1,51 @@
+package dev.quorate.service;
+
+import dev.quorate.types.ClusterVersion;
+
+/// The version field of requests, saved states, and moved or stored keys: the version of the
+/// service, and a flag for data that must be decoded [strictly][Codec#strict] (ADR 65).
+///
+/// @hidden
+public final class DataVersion {
+    private static final int STRICT = 1 << 30;
+
+    private DataVersion() {}
+
+    /// The field for a new command that needs a version of its service.
+    public static int of(int serviceVersion, int clusterVersion) {
+        if (clusterVersion >= ClusterVersion.V5) {
+            return serviceVersion | STRICT;
+        }
+        return serviceVersion == 1 && clusterVersion < ClusterVersion.V4
+                ? ServiceRequest.UNVERSIONED
+                : serviceVersion;
+    }
+
+    /// The variant of a codec for a command with this field.
+    public static <C> Codec<C> codec(Codec<C> commands, int field) {
+        if (isStrict(field)) {
+            return commands.strict();
+        }
+        return field == ServiceRequest.UNVERSIONED ? commands.legacy() : commands;
+    }
+
+    static boolean isStrict(int field) {
+        return (field & STRICT) != 0;
+    }
+
+    static int serviceVersion(int field) {
+        return field & ~STRICT;
+    }
+
+    static int clusterVersion(int field) {
+        if (isStrict(field)) {
+            return ClusterVersion.V5;
+        }
+        return field == ServiceRequest.UNVERSIONED ? ClusterVersion.V1 : ClusterVersion.V4;
+    }
+
+    /// The field of data that depends on both.
+    static int merge(int one, int other) {
+        return Math.max(serviceVersion(one), serviceVersion(other)) | ((one | other) & STRICT);
+    }
+}

@@ -1,0 +1,104 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import dev.quorate.service.UnknownField;
+import dev.quorate.types.PrintableText;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles a field that its class lacks. One that is empty, or that a getter of the class derives,
+/// is skipped. Any other one is refused by a strict codec, and otherwise logged once for its class.
+/// Thread-safe.
+final class UnknownFieldHandler extends DeserializationProblemHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(UnknownFieldHandler.class);
+
+    private final BeanShapes shapes;
+    private final boolean isStrict;
+    private final Map<Class<?>, Predicate<String>> written = new ConcurrentHashMap<>();
+    private final Set<Class<?>> logged = ConcurrentHashMap.newKeySet();
+
+    UnknownFieldHandler(BeanShapes shapes, boolean isStrict) {
+        this.shapes = shapes;
+        this.isStrict = isStrict;
+    }
+
+    @Override
+    public boolean handleUnknownProperty(
+            DeserializationContext context,
+            JsonParser in,
+            JsonDeserializer<?> reader,
+            Object bean,
+            String name)
+            throws IOException {
+        Class<?> type = bean instanceof Class<?> named ? named : bean.getClass();
+        if (reader instanceof BuilderBasedDeserializer) {
+            type = builtBy(type, context);
+        }
+        if (logged.contains(type) || written.computeIfAbsent(type, this::namesOf).test(name)) {
+            return false;
+        }
+        if (isEmpty(context.readTree(in))) {
+            return true;
+        }
+        String sentence =
+                "%1$s has no field \"%2$s\". Run the newer program that has written it; if the field was removed on purpose, add @JsonIgnoreProperties(\"%2$s\") to the class"
+                        .formatted(type.getName(), PrintableText.line(name));
+        if (isStrict) {
+            throw new UnknownField(sentence);
+        }
+        if (logged.add(type)) {
+            LOG.warn("Field ignored: {}", sentence);
+        }
+        return true;
+    }
+
+    private static Class<?> builtBy(Class<?> builder, DeserializationContext context) {
+        var bean = context.getConfig().introspect(context.constructType(builder));
+        var names = bean.findPOJOBuilderConfig();
+        var build = bean.findMethod(names == null ? "build" : names.buildMethodName, null);
+        return build == null ? builder : build.getRawReturnType();
+    }
+
+    /// The names that this program itself may write for a class.
+    private Predicate<String> namesOf(Class<?> raw) {
+        JavaType type = shapes.mapper().constructType(raw);
+        var config = shapes.mapper().getSerializationConfig();
+        var bean = config.introspect(type);
+        var writer = shapes.writer(type);
+        if (writer == null || bean.findAnyGetter() != null) {
+            return _ -> true;
+        }
+        Set<String> names = new HashSet<>();
+        writer.properties().forEachRemaining(property -> names.add(property.getName()));
+        JsonTypeInfo tag = bean.getClassAnnotations().get(JsonTypeInfo.class);
+        if (tag != null) {
+            names.add(
+                    tag.property().isEmpty() ? tag.use().getDefaultPropertyName() : tag.property());
+        }
+        return names::contains;
+    }
+
+    private static boolean isEmpty(JsonNode value) {
+        return switch (value.getNodeType()) {
+            case NULL -> true;
+            case BOOLEAN -> !value.booleanValue();
+            case NUMBER -> value.doubleValue() == 0;
+            case STRING -> value.textValue().isEmpty();
+            case ARRAY, OBJECT -> value.isEmpty();
+            default -> false;
+        };
+    }
+}

@@ -56,7 +56,13 @@ class ControlCharactersTest {
                 List.of(
                         new String[] {"config", "check", "--dir", named},
                         new String[] {"status", named},
-                        new String[] {"init", "--dir", named})) {
+                        new String[] {
+                            "init",
+                            "--dir",
+                            named,
+                            "--node",
+                            "127.0.0.1:7400,127.0.0.1:7000,127.0.0.1:8081"
+                        })) {
             StringWriter printed = new StringWriter();
             Main.commandLine(arguments)
                     .setOut(new PrintWriter(printed))

@@ -287,6 +287,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- after an update of a library, its old jar would stay on the class path and in packages -->
+            <id>old-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>${project.build.directory}/lib</directory></fileset>
+                <fileset><directory>${project.build.directory}/platforms</directory></fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- `mvn verify` works when Maven itself runs on JDK 17: the toolchain finds JDK 25 -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -152,10 +152,10 @@ record TypedState<
 
     /// Checks that this instance, which has just loaded a state, saves the same one.
     void requireSaves(Bytes loaded) {
-        requireEqual(loaded, saveUnchecked(null));
+        requireEqual(/* key= */ null, loaded, saveUnchecked(null));
     }
 
-    private void requireEqual(Bytes saved, Bytes again) {
+    private void requireEqual(@Nullable String key, Bytes saved, Bytes again) {
         Codec<S> codec = codecs.state();
         if (saved.equals(again) || codec.digest(saved) == codec.digest(again)) {
             return;
@@ -165,9 +165,7 @@ record TypedState<
                 && (isPermutation(saved, again) || Objects.equals(decode(saved), decode(again)))) {
             return;
         }
-        throw new IllegalStateException(
-                "the state differs after a trial load (%d bytes before, %d after): load and add must restore all that save returns, and getters, setters and constructors must not change values"
-                        .formatted(saved.length(), again.length()));
+        throw new ChangedByLoad(this, key);
     }
 
     private static boolean isPermutation(Bytes one, Bytes other) {
@@ -239,7 +237,7 @@ record TypedState<
             Bytes saved = codec.encode(movable().save(key));
             TypedState<C, Q, A, S> trial = empty();
             trial.replace(key, saved);
-            requireEqual(saved, codec.encodeUnchecked(trial.movable().save(key)));
+            trial.requireEqual(key, saved, codec.encodeUnchecked(trial.movable().save(key)));
             return saved;
         } catch (RuntimeException | StackOverflowError failure) {
             throw unloadable(key, failure);

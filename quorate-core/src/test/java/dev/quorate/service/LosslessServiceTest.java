@@ -116,7 +116,7 @@ class LosslessServiceTest {
 
         assertThatThrownBy(machine.checkpoint()::verify).isInstanceOf(UnloadableState.class);
         for (Runnable transfer : transfers(machine, service)) {
-            assertThatThrownBy(transfer::run).hasMessageContaining("differs after a trial load");
+            assertThatThrownBy(transfer::run).hasMessageContaining("service a differs after save(");
         }
     }
 

@@ -105,7 +105,7 @@ class ServiceSimulationTest {
                                     @Override
                                     public void load(String saved) {}
                                 }))
-                .hasMessageContaining("after save() and load()");
+                .hasMessageContainingAll("key \"a", "after save() and load()");
     }
 
     private static void simulate(Supplier<Bank> state) {

@@ -63,7 +63,7 @@ public final class ApplicationMachine
             state.verify();
             state.writeTo(all::write);
         } catch (UnloadableState failure) {
-            audit.unloadable(failure);
+            audit.unloadable(live, failure);
             throw failure;
         }
         return all.toByteArray();

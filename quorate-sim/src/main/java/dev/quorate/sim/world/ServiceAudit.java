@@ -9,6 +9,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.service.ChangeReport;
+import dev.quorate.service.ChangedByLoad;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
@@ -163,7 +164,17 @@ public final class ServiceAudit {
         }
     }
 
-    void unloadable(UnloadableState failure) {
+    void unloadable(StateMachine machine, UnloadableState failure) {
+        if (failure.getCause() instanceof ChangedByLoad changed) {
+            String key = changed.key();
+            if (key == null) {
+                Map<String, Bytes> live = digests(machine, null);
+                live.keySet().removeIf(name -> !name.endsWith(" of service " + changed.service()));
+                compare(live, digestsOf(changed.loaded(), null), "differs after save() and load()");
+            } else {
+                found(new Key(changed.service(), key) + " differs after save(key) and add()");
+            }
+        }
         found(String.valueOf(failure.getMessage()));
     }
 
@@ -186,7 +197,7 @@ public final class ServiceAudit {
             target.apply(List.of(new Command(2, 2, target.removing(vshard))));
             compare(Map.of(), digests(target, vshard), "is still in keys() after remove(key)");
         } catch (UnloadableState failure) {
-            unloadable(failure);
+            unloadable(machine, failure);
         }
     }
 
@@ -209,8 +220,12 @@ public final class ServiceAudit {
     }
 
     private static Map<String, Bytes> digestsIn(StateMachine machine, @Nullable SlotSet only) {
+        return digestsOf(Objects.requireNonNull(machine.scan()), only);
+    }
+
+    private static Map<String, Bytes> digestsOf(StateScan scan, @Nullable SlotSet only) {
         Map<String, Bytes> digests = new TreeMap<>();
-        try (StateScan scan = Objects.requireNonNull(machine.scan())) {
+        try (scan) {
             for (StateScan.Row row : scan.next(Integer.MAX_VALUE).rows()) {
                 BytesReader in = new BytesReader(row.key());
                 Key key = row.vshard() == null ? null : new Key(in.text(), in.text());

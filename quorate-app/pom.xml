@@ -144,7 +144,7 @@
           </execution>
           <execution>
             <id>released-http-server</id>
-            <phase>package</phase>
+            <phase>pre-integration-test</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeGroupIds>io.helidon</includeGroupIds>

@@ -151,6 +151,13 @@ public interface StateMachine extends AutoCloseable {
     /// the machine is opened.
     default void logTo(BiConsumer<String, Throwable> warnings) {}
 
+    /// Describes damage that a read has found in the stored state, on any thread; empty for none.
+    /// The replica then stops as after an exception of [#apply], until a snapshot replaces its
+    /// state. Called often, so it must be cheap.
+    default String damage() {
+        return "";
+    }
+
     /// The kept results, in any order. Read when the machine is opened and after [#restore].
     List<Remembered> remembered();
 

@@ -110,6 +110,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (!closing.isEmpty()) {
             closing.advance(this::execute);
         }
+        stopDamaged();
         ForStateMachine effect = queue.poll();
         if (effect != null) {
             execute(effect, queue);
@@ -171,6 +172,21 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                     effect instanceof Restore
                             ? new NodeInput.RestoreFailed(effect.group(), failure.toString())
                             : new NodeInput.ApplyFailed(effect.group(), cause(failure)));
+        }
+    }
+
+    private void stopDamaged() {
+        for (Map.Entry<GroupId, OpenMachine> open : machines.entrySet()) {
+            GroupId group = open.getKey();
+            try {
+                String damage = open.getValue().machine().damage();
+                if (!damage.isEmpty()) {
+                    throw new IllegalStateException(damage);
+                }
+            } catch (RuntimeException | Error failure) {
+                fail(group, failure, new NodeInput.ApplyFailed(group, cause(failure)));
+                return; // the map has changed
+            }
         }
     }
 

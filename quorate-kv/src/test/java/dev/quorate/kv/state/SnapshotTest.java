@@ -14,14 +14,17 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Answer;
 import dev.quorate.kv.command.KvWrite.Condition;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.engine.EngineFailure;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +104,33 @@ class SnapshotTest {
         }
         // the checkpoint has released the store, so it can be opened again
         open(kind, "a").close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDamagedFileIsNotCopied(Kind kind) throws Exception {
+        try (KvStateMachines machines = open(kind, "a");
+                StateMachine machine = machines.open(GROUP)) {
+            machine.apply(new Log(new Random(3)).next(300));
+            machine.restore(10_000, reader(content(machine), new Random(1)));
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file :
+                    files.filter(one -> one.toString().matches(".*[.](sst|state)")).toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[13] ^= 1;
+                Files.write(file, bytes);
+            }
+        }
+        assertThatThrownBy(
+                        () -> {
+                            try (KvStateMachines machines = open(kind, "a");
+                                    StateMachine machine = machines.open(GROUP)) {
+                                content(machine);
+                            }
+                        })
+                .isInstanceOf(EngineFailure.class)
+                .hasMessageContaining("checksum");
     }
 
     @ParameterizedTest

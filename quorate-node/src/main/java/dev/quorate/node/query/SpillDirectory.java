@@ -6,14 +6,17 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Spill files in a directory of their own, which is emptied at each start.
+/// Spill files in a directory of their own, which is emptied at each start. A CRC-32C follows each
+/// block.
 final class SpillDirectory implements SpillFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SpillDirectory.class);
 
@@ -43,6 +46,12 @@ final class SpillDirectory implements SpillFiles {
         } catch (IOException failure) {
             LOG.warn("Spill file {} could not be deleted", file, failure);
         }
+    }
+
+    private static int checksum(Bytes block) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(block.asBuffer());
+        return (int) checksum.getValue();
     }
 
     private QueryFailure failed(IOException cause) {
@@ -86,9 +95,14 @@ final class SpillDirectory implements SpillFiles {
                     checkedUpTo = length + CHECK_BYTES;
                 }
                 file.seek(length);
-                file.write(block.toByteArray());
-                length += block.length();
-                return length - block.length();
+                byte[] framed =
+                        ByteBuffer.allocate(block.length() + Integer.BYTES)
+                                .put(block.asBuffer())
+                                .putInt(checksum(block))
+                                .array();
+                file.write(framed);
+                length += framed.length;
+                return length - framed.length;
             } catch (IOException failure) {
                 throw failed(failure);
             }
@@ -97,10 +111,16 @@ final class SpillDirectory implements SpillFiles {
         @Override
         public synchronized Bytes read(long position, int count) {
             try {
-                byte[] block = new byte[count];
+                ByteBuffer framed = ByteBuffer.allocate(count + Integer.BYTES);
                 file.seek(position);
-                file.readFully(block);
-                return Bytes.wrap(block);
+                file.readFully(framed.array());
+                Bytes block = Bytes.read(framed, count);
+                if (framed.getInt(count) != checksum(block)) {
+                    LOG.warn("Spill file {} is damaged at offset {}", path, position);
+                    throw QueryFailure.lost(
+                            "the spill file " + path + " is damaged; check the disk");
+                }
+                return block;
             } catch (IOException failure) {
                 throw failed(failure);
             }

@@ -3,10 +3,12 @@ package dev.quorate.backup;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a backup holds beside the rows of its vShards.
@@ -19,10 +21,23 @@ public record BackupManifest(
         List<GroupId> owners,
         List<GroupId> undivided,
         SavedMetadata metadata) {
+    /// Begins the formats of machines that store tables.
+    public static final String TABLES = "tables with ";
+
     /// Stands for the manifest that backups of earlier releases lack.
     public static final BackupManifest OF_STORE =
             new BackupManifest(
                     List.of(ExportRequest.STORE), List.of(), List.of(), SavedMetadata.NONE);
+
+    /// The formats of a cluster, from those of its machines. From version 5 on, the pieces of
+    /// tables have declarations, which earlier releases cannot load.
+    public static List<String> formatsAt(int clusterVersion, List<String> ofMachines) {
+        return clusterVersion >= ClusterVersion.V5
+                        && ofMachines.stream().anyMatch(one -> one.startsWith(TABLES))
+                ? Stream.concat(ofMachines.stream(), Stream.of("tables of cluster version 5"))
+                        .toList()
+                : ofMachines;
+    }
 
     /// Whether the rows are those of the store; otherwise they are [PieceRows].
     public boolean isOfStore() {

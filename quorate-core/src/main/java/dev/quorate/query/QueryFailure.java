@@ -5,6 +5,7 @@ import dev.quorate.api.Outcome;
 /// Ends a query on the node that runs it. The caller gets the same outcome.
 public final class QueryFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final String TOO_LARGE = "the result of one node exceeds ";
 
     private final transient Outcome.Rejected outcome;
 
@@ -27,6 +28,18 @@ public final class QueryFailure extends RuntimeException {
     /// A node has lost its part of the query. A job starts again.
     public static QueryFailure lost(String message) {
         return temporary(Outcome.Code.STOPPING, message);
+    }
+
+    /// A reply exceeds the limit of one message.
+    public static QueryFailure resultTooLarge(long bytesMax) {
+        return permanent(
+                Outcome.Code.REFUSED,
+                TOO_LARGE + bytesMax + " bytes; ask for fewer or smaller values");
+    }
+
+    /// Whether a query has ended with [#resultTooLarge], on a node of any release.
+    public static boolean isResultTooLarge(Outcome.Rejected outcome) {
+        return outcome.sentence().contains(TOO_LARGE);
     }
 
     /// The code, the retry class and the message.

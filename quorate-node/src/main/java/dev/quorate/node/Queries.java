@@ -180,6 +180,37 @@ public final class Queries {
         return host.metadata().settings().getOrDefault(name, "");
     }
 
+    /// The cluster version, as far as this node has seen.
+    public int clusterVersion() {
+        return host.metadata().version();
+    }
+
+    /// Refuses a request that nodes of earlier releases cannot read, until the cluster has a
+    /// version.
+    ///
+    /// @hidden
+    public void requireVersion(int version, String feature) {
+        if (clusterVersion() < version) {
+            throw new RejectedException(
+                    new Outcome.Rejected(
+                            Outcome.Code.UNSUPPORTED,
+                            Outcome.Retry.LATER,
+                            null,
+                            "%s needs cluster version %d, and the cluster is at %d; finalize the upgrade"
+                                    .formatted(feature, version, clusterVersion())));
+        }
+    }
+
+    /// The options for a lookup that precedes a query: it gives no receipt, and takes no snapshot.
+    ///
+    /// @hidden
+    public Queries forPlanning() {
+        return with(changed -> {
+            changed.receipts = _ -> {};
+            changed.consistency = QueryOptions.Consistency.EACH_VSHARD;
+        });
+    }
+
     // ---- one round ----
 
     /// Runs an operation on all requested vShards, and combines the results.

@@ -7,6 +7,7 @@ import dev.quorate.types.BytesWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
 /// A column of a table or a result.
@@ -143,6 +144,7 @@ public record Column(String name, ValueType type, int size, Search search) {
     ///
     /// @throws InvalidInput if it does not fit
     public Object accept(Object given) {
+        requireValue(given);
         Object value =
                 switch (Values.widen(given)) {
                     case Long number when type == ValueType.DOUBLE -> (Object) number.doubleValue();
@@ -169,6 +171,7 @@ public record Column(String name, ValueType type, int size, Search search) {
     /// Checks a value that [#accept] has returned. Replicas do so too, so the result must never
     /// depend on the version of a library.
     public void check(Object value) {
+        requireValue(value);
         if (!type.isInstance(value)) {
             throw invalid(
                     InvalidInput.Problem.WRONG_TYPE,
@@ -187,6 +190,12 @@ public record Column(String name, ValueType type, int size, Search search) {
             case float[] vector -> checkVector(vector);
             case Geometry shape -> Shapes.checkCoordinates(name, shape);
             default -> {}
+        }
+    }
+
+    private void requireValue(@Nullable Object value) {
+        if (value == null) {
+            throw invalid(InvalidInput.Problem.WRONG_TYPE, "it must not be null");
         }
     }
 
@@ -226,6 +235,24 @@ public record Column(String name, ValueType type, int size, Search search) {
 
     private InvalidInput invalid(InvalidInput.Problem problem, String detail) {
         return new InvalidInput(problem, name, detail);
+    }
+
+    /// The name and the type, in the words of the factory methods.
+    public String describe() {
+        return name
+                + " "
+                + switch (type) {
+                    case LONG -> "integer";
+                    case DOUBLE -> "real";
+                    case DECIMAL -> "decimal(" + size + ")";
+                    case STRING ->
+                            search == Search.NONE
+                                    ? "string"
+                                    : search == Search.WORDS ? "text" : "englishText";
+                    case VECTOR -> "vector(" + size + ", " + search + ")";
+                    case SHAPE -> search == Search.BOXES ? "shape" : type.name();
+                    case BOOLEAN, BYTES, APPROXIMATION -> type.name();
+                };
     }
 
     /// Appends columns.

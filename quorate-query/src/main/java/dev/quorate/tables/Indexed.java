@@ -12,6 +12,12 @@ public interface Indexed {
     /// The index, which the view keeps open.
     IndexReader reader();
 
+    /// Checks that the rows in these vShards are indexed as a table declares; called before a
+    /// search.
+    ///
+    /// @throws dev.quorate.query.QueryFailure if they are not
+    default void requireReadable(Table table, VShardSet vshards) throws IOException {}
+
     /// The live documents of a segment that are rows of a table in these vShards. The caller does
     /// not change the set; statistics are cached for as long as the same one is returned.
     FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)

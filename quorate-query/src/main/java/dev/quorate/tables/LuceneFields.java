@@ -35,7 +35,7 @@ public final class LuceneFields {
 
     private LuceneFields() {}
 
-    /// The field of a column. It includes the type, so a column whose type changes is a new one.
+    /// The field of a column. It includes the type, since Lucene fixes the kind of a field.
     public static String name(Table table, Column column) {
         return table.name()
                 + " "

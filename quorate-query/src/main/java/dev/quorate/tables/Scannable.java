@@ -15,6 +15,14 @@ public interface Scannable {
     /// @param budget check it every few thousand rows
     Cursor scan(Table table, VShardSet vshards, Budget budget);
 
+    /// Whether all rows of a table, in any vShard, follow its [Table#layout]. If not, queries ask
+    /// all vShards, and joins move rows.
+    ///
+    /// @param vshards those that this view may read
+    default boolean isPlaced(Table table, VShardSet vshards) {
+        return true;
+    }
+
     /// A position among rows, at first before them.
     interface Cursor extends RowValues {
         /// Moves to the next row; false at the end.

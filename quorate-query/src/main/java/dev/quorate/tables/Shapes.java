@@ -1,10 +1,13 @@
 package dev.quorate.tables;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateFilter;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryCollection;
@@ -67,7 +70,7 @@ public final class Shapes {
         return normalize("shape", shape);
     }
 
-    /// Checks a shape, and splits it at the antimeridian.
+    /// Checks a shape, and splits it at the antimeridian. It accepts its own results unchanged.
     ///
     /// @param subject names it in errors
     public static Geometry normalize(String subject, Geometry shape) {
@@ -87,12 +90,34 @@ public final class Shapes {
                         part.intersection(
                                 FACTORY.toGeometry(
                                         new Envelope(shift - 180, shift + 180, -90, 90)));
-                simpleParts(AffineTransformation.translationInstance(-shift, 0).transform(piece))
+                simpleParts(shiftedBack(piece, shift, shape))
                         .filter(one -> !one.isEmpty() && one.getDimension() == part.getDimension())
                         .forEach(pieces::add);
             }
         }
-        return FACTORY.buildGeometry(pieces);
+        Geometry split = FACTORY.buildGeometry(pieces);
+        if (!split.isValid()) { // polygons may overlap in a collection, but not in a MultiPolygon
+            split = FACTORY.createGeometryCollection(pieces.toArray(Geometry[]::new));
+            requireValid(subject, split);
+        }
+        checkCoordinates(subject, split);
+        return split;
+    }
+
+    /// Moves a piece onto the map. Its vertices get their given longitudes, which the shift has
+    /// rounded.
+    private static Geometry shiftedBack(Geometry piece, int shift, Geometry given) {
+        if (shift == 0 || piece.isEmpty()) {
+            return piece;
+        }
+        Map<Double, Double> exact = new HashMap<>();
+        for (Coordinate at : given.getCoordinates()) {
+            exact.put(at.x + shift, at.x);
+        }
+        Geometry moved = piece.copy();
+        moved.apply((CoordinateFilter) at -> at.setX(exact.getOrDefault(at.x, at.x - shift)));
+        moved.geometryChanged();
+        return moved;
     }
 
     /// The points, lines and polygons of a shape.

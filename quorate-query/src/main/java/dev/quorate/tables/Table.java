@@ -10,16 +10,18 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The name and the columns of a table, declared in code. Rows carry their columns, so a column may
-/// be added at any time, and is null in older rows.
+/// The name and the columns of a table, declared in code. The first write stores the declaration,
+/// and every use is checked against it. A column may be added, and is null in older rows; a decimal
+/// may get a larger scale.
 ///
 /// A row is placed by its key; keys with the same `{tag}` share a vShard.
 ///
 /// @param columns begin with [Column#KEY], except in the tables that a query passes to an engine
-/// @param placement the column whose value is each key's tag; empty for none
+/// @param placement the text of its [KeyLayout], such as the column of [#placedBy]; empty for none
 public record Table(String name, List<Column> columns, String placement) {
     private static final int NAME_LENGTH_MAX = 100;
 
@@ -91,7 +93,7 @@ public record Table(String name, List<Column> columns, String placement) {
     }
 
     /// The same table, in which each key is the value of a column, or begins with `{value}`. Two
-    /// tables are joined on such columns without moving rows. Declare it before the first row.
+    /// tables are joined on such columns without moving rows. A stored table cannot change it.
     public Table placedBy(String column) {
         ValueType type = column(column).type();
         if (type != ValueType.LONG && type != ValueType.STRING) {
@@ -101,6 +103,16 @@ public record Table(String name, List<Column> columns, String placement) {
                     "rows are placed by integers or strings");
         }
         return new Table(name, columns, column);
+    }
+
+    /// The same table with a rule for its keys.
+    public Table withLayout(KeyLayout layout) {
+        return new Table(name, columns, layout.text());
+    }
+
+    /// The rule for its keys.
+    public KeyLayout layout() {
+        return KeyLayout.parse(placement);
     }
 
     /// The column with a name.
@@ -118,6 +130,9 @@ public record Table(String name, List<Column> columns, String placement) {
     /// @param values one for each declared column, or null
     /// @throws InvalidInput with the column and the key, if a value does not fit
     public Row row(String key, @Nullable Object... values) {
+        if (values == null) { // Java passes a single null as the array
+            return row(key, new @Nullable Object[1]);
+        }
         if (values.length != columns.size() - 1) {
             throw new InvalidInput(
                     InvalidInput.Problem.WRONG_DIMENSION,
@@ -142,23 +157,10 @@ public record Table(String name, List<Column> columns, String placement) {
                                     },
                                     columns.size()),
                             this);
-            requirePlaced(row);
+            layout().check(name, row);
             return row;
         } catch (InvalidInput invalid) {
             throw invalid.in("row \"" + key + "\" of " + name);
-        }
-    }
-
-    private void requirePlaced(Row row) {
-        if (!placement.isEmpty()) {
-            String tag = String.valueOf(row.get(placement));
-            if (!vshardOf(row.key()).equals(vshardOf(tag))
-                    || !(row.key().equals(tag) || row.key().startsWith("{" + tag + "}"))) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.INVALID_NAME,
-                        placement,
-                        "the key must be \"%s\", or begin with {%s}".formatted(tag, tag));
-            }
         }
     }
 
@@ -175,5 +177,14 @@ public record Table(String name, List<Column> columns, String placement) {
     /// Reads what [#writeTo] wrote.
     public static Table read(BytesReader in) {
         return new Table(in.text(), Column.read(in), in.text());
+    }
+
+    /// The declaration in one line, such as `t(price decimal(2), shop integer) placed by shop`.
+    public String describe() {
+        return columns.stream()
+                        .filter(column -> !column.name().equals(Column.KEY))
+                        .map(Column::describe)
+                        .collect(Collectors.joining(", ", name + "(", ")"))
+                + (placement.isEmpty() ? "" : " placed by " + placement);
     }
 }

@@ -185,8 +185,8 @@ class OneNodeTest {
     }
 
     @Test
-    void aColumnMayBeAddedOrChangeItsTypeAndLongVectorsAreFound() {
-        Table before = Table.of("städte", Column.string("a"), Column.text("b"));
+    void aColumnMayBeAddedAndLongVectorsAreFound() {
+        Table before = Table.of("städte", Column.string("old"), Column.text("b"));
         Table after =
                 Table.of(
                         "städte",

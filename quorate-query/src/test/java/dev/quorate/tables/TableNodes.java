@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Five nodes with tables. The second one is a process that can be killed; the others run here.
-final class TableNodes implements AutoCloseable {
+public final class TableNodes implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final Path directory;
@@ -54,7 +54,7 @@ final class TableNodes implements AutoCloseable {
     }
 
     /// Free for UDP and TCP, and below the ports that the system gives out.
-    private static int freePort() {
+    public static int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
             try (var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress());

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The examples of `docs/queries.md`.
 final class QueryExamples {
@@ -166,5 +167,18 @@ final class QueryExamples {
         long second =
                 Relation.of(FLIGHTS).count(all.level(ReadLevel.LOCAL).atLeast(receipts.getLast()));
         return second >= first;
+    }
+
+    static Table rewrite(TableClient tables) {
+        Table next = Table.of("flights2", Column.text("from"), Column.real("delay"));
+        try (Stream<Row> rows = tables.storedRows("flights")) {
+            tables.load(
+                    next,
+                    rows.map(old -> next.row(old.key(), old.get("from"), old.get("delay")))
+                            .iterator(),
+                    _ -> {});
+        }
+        tables.drop("flights");
+        return next;
     }
 }

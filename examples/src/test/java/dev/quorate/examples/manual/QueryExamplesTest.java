@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
 import dev.quorate.service.Services;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.search.Hit;
 import dev.quorate.tables.store.TableClient;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ class QueryExamplesTest {
                     .isEqualTo(0.5);
             assertThat(QueryExamples.countFlights(node)).isEqualTo(1);
             assertThat(QueryExamples.neverFewer(all)).isTrue();
+            Table next = QueryExamples.rewrite(tables);
+            assertThat(tables.get(next, "f1")).contains(next.row("f1", "SLC", 12.0));
+            assertThat(tables.list()).contains(next).doesNotContain(QueryExamples.FLIGHTS);
         }
     }
 

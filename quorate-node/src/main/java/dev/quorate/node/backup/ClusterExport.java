@@ -136,7 +136,10 @@ public final class ClusterExport {
         /// Complete once all vShards were read.
         public BackupManifest manifest() {
             return new BackupManifest(
-                    formats(), owners, List.copyOf(undivided), SavedMetadata.of(metadata));
+                    BackupManifest.formatsAt(metadata.version(), formats()),
+                    owners,
+                    List.copyOf(undivided),
+                    SavedMetadata.of(metadata));
         }
 
         private Cut open(List<GroupId> groupOfVShard) {

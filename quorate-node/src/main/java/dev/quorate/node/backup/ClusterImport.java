@@ -79,7 +79,10 @@ public final class ClusterImport {
             List<GroupId> owners,
             BackupManifest manifest,
             MetadataRestore metadata) {
-        String refusal = manifest.refusal(target.formats(), owners);
+        String refusal =
+                manifest.refusal(
+                        BackupManifest.formatsAt(target.state().view().version(), target.formats()),
+                        owners);
         if (refusal != null) {
             throw new WholeState.Failed(refusal);
         }

@@ -115,10 +115,7 @@ abstract class QueryTask {
     private Bytes encode(QueryReply reply) {
         Bytes encoded = reply.encode();
         if (encoded.length() > host.ports.limits().resultBytes()) {
-            throw QueryFailure.permanent(
-                    Outcome.Code.REFUSED,
-                    "the result of one node exceeds %d bytes; use a stream"
-                            .formatted(host.ports.limits().resultBytes()));
+            throw QueryFailure.resultTooLarge(host.ports.limits().resultBytes());
         }
         budget.reserve(encoded.length());
         return encoded;

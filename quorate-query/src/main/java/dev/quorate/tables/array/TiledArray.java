@@ -3,6 +3,7 @@ package dev.quorate.tables.array;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.KeyLayout;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Aggregate;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.longlong.Roaring64NavigableMap;
@@ -33,24 +33,31 @@ public final class TiledArray {
 
     /// One dimension.
     ///
-    /// @param tile the length of a tile; never changes once there are cells
+    /// @param tile the length of a tile; a part of the stored declaration
     public record Dimension(String name, long tile) {}
 
     private final Table table;
+    private final KeyLayout.Tiles layout;
     private final List<Dimension> dimensions;
 
     /// Declares the table.
     public TiledArray(String name, Dimension... dimensions) {
         InvalidInput.requireRange("dimensions", dimensions.length, 1, 16);
         this.dimensions = List.of(dimensions);
+        layout =
+                new KeyLayout.Tiles(
+                        this.dimensions.stream().map(Dimension::name).toList(),
+                        this.dimensions.stream().map(Dimension::tile).toList());
         table =
                 Table.of(
-                        name,
-                        Stream.concat(
-                                        this.dimensions.stream()
-                                                .map(one -> Column.integer(one.name())),
-                                        Stream.of(Column.real("value"), Column.integer("id")))
-                                .toArray(Column[]::new));
+                                name,
+                                Stream.concat(
+                                                this.dimensions.stream()
+                                                        .map(one -> Column.integer(one.name())),
+                                                Stream.of(
+                                                        Column.real("value"), Column.integer("id")))
+                                        .toArray(Column[]::new))
+                        .withLayout(layout);
         double cells = 1;
         for (Dimension dimension : dimensions) {
             InvalidInput.requireRange(
@@ -99,13 +106,11 @@ public final class TiledArray {
                     table.name(),
                     at.length + " coordinates instead of " + dimensions.size());
         }
-        return IntStream.range(0, at.length)
-                .mapToLong(i -> Math.floorDiv(at[i], dimensions.get(i).tile()))
-                .toArray();
+        return layout.tileOf(at);
     }
 
     private String tag(long[] tile) {
-        return "{" + joined(tile) + " " + table.name() + "}";
+        return layout.tag(table.name(), tile);
     }
 
     private static String joined(long[] numbers) {
@@ -120,7 +125,7 @@ public final class TiledArray {
         for (int i = 0; i < from.length; i++) {
             inside = inside.and(Expr.column(dimensions.get(i).name()).between(from[i], to[i]));
         }
-        return Relation.of(table, vshards).where(inside);
+        return Relation.placedIn(table, vshards, inside);
     }
 
     /// The ids of the cells of a box.

@@ -65,7 +65,8 @@ public final class Aggregate {
         return of(Kind.COUNT, input, 0);
     }
 
-    /// The exact number of distinct values, named `distinct`. Those of a group must fit in memory.
+    /// The exact number of distinct values, named `distinct`. Beside other aggregates, those of a
+    /// group must fit in memory.
     public static Aggregate countDistinct(Expr input) {
         return of(Kind.DISTINCT, input, 0);
     }
@@ -195,6 +196,15 @@ public final class Aggregate {
     /// Whether the memory of an accumulator depends on its values.
     boolean grows() {
         return kind.compareTo(Kind.MIN) >= 0;
+    }
+
+    boolean countsDistinct() {
+        return kind == Kind.DISTINCT;
+    }
+
+    /// Whether its state has no bound.
+    boolean keepsValues() {
+        return kind == Kind.DISTINCT || kind == Kind.BITMAP;
     }
 
     void writeTo(BytesWriter out) {

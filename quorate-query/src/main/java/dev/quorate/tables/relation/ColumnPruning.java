@@ -25,13 +25,14 @@ final class ColumnPruning {
     private static PlanNode prune(PlanNode node, Collection<String> needed) {
         Set<String> below = new HashSet<>(needed);
         switch (node) {
-            case PlanNode.Scan(Table table, VShardSet vshards) -> {
+            case PlanNode.Scan(Table table, VShardSet vshards, boolean reliesOnPlacement) -> {
                 return new PlanNode.Scan(
                         table.only(
                                 namesOf(table.columns()).stream()
                                         .filter(needed::contains)
                                         .toList()),
-                        vshards);
+                        vshards,
+                        reliesOnPlacement);
             }
             case PlanNode.Project(PlanNode input, List<String> names, List<Expr> values) -> {
                 List<Integer> kept =

@@ -1,11 +1,15 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import java.math.BigDecimal;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -80,6 +84,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                             all(operands, ValueType.STRING),
                             (text, pattern) -> matches((String) text, (String) pattern));
             case IN -> membership(expr, operands);
+            case CALENDAR_FLOOR -> calendarFloor(expr, operands);
             case IF ->
                     choice(
                             expr,
@@ -166,12 +171,28 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                     try {
                         return a == null || b == null ? null : function.apply(a, b);
                     } catch (ArithmeticException _) {
-                        throw new InvalidInput(
-                                InvalidInput.Problem.OUT_OF_RANGE,
-                                expr.toString(),
-                                "the result exceeds 64 bits; use asDecimal()");
+                        throw overflow(expr, "result");
                     }
                 });
+    }
+
+    /// The caller gets the same exception, whichever node computes the value.
+    static QueryFailure overflow(Expr expr, String what) {
+        return QueryFailure.permanent(
+                Outcome.Code.QUERY_FAILED,
+                expr + ": the " + what + " exceeds 64 bits; use asDecimal()");
+    }
+
+    private static Evaluator calendarFloor(Expr expr, List<Evaluator> operands) {
+        CalendarPeriods periods =
+                new CalendarPeriods(
+                        ChronoUnit.valueOf((String) operands.get(1).source.value),
+                        ZoneId.of((String) operands.get(2).source.value));
+        return binary(
+                expr,
+                ValueType.LONG,
+                List.of(operands.getFirst().require(ValueType.LONG), operands.get(1)),
+                (time, _) -> periods.startOf((Long) time));
     }
 
     private static ValueType widest(Evaluator left, Evaluator right) {

@@ -1,6 +1,5 @@
 package dev.quorate.tables.relation;
 
-import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
@@ -147,10 +146,7 @@ final class ExactAccumulators {
                 return sum.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128).doubleValue();
             }
             if (input.type() == ValueType.LONG && sum.toBigInteger().bitLength() >= Long.SIZE) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.OUT_OF_RANGE,
-                        input.source().toString(),
-                        "the sum exceeds 64 bits; use asDecimal()");
+                throw Evaluator.overflow(input.source(), "sum");
             }
             return input.type() == ValueType.LONG ? (Object) sum.longValueExact() : sum;
         }

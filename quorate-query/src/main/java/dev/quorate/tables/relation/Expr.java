@@ -1,5 +1,6 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
@@ -8,6 +9,9 @@ import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -52,7 +56,8 @@ public final class Expr {
         IS_NULL,
         LIKE,
         IN,
-        IF
+        IF,
+        CALENDAR_FLOOR
     }
 
     /// Holds for every row.
@@ -124,6 +129,23 @@ public final class Expr {
     public Expr floorTo(long width) {
         InvalidInput.requireRange("width", (double) width, 1, Double.MAX_VALUE);
         return apply(Op.FLOOR, width);
+    }
+
+    /// The start of the hour, day, week, month or year of this time, both in milliseconds since the
+    /// epoch. Weeks begin on Monday. Needs cluster version 5.
+    public Expr floorTo(ChronoUnit unit, ZoneId zone) {
+        var _ = new CalendarPeriods(unit, zone);
+        return apply(Op.CALENDAR_FLOOR, unit.name(), zone.getId());
+    }
+
+    /// Checks that every node of the cluster can evaluate it.
+    ///
+    /// @hidden
+    public void requireSupported(Queries queries) {
+        if (op == Op.CALENDAR_FLOOR) {
+            queries.requireVersion(ClusterVersion.V5, "a calendar period");
+        }
+        operands.forEach(operand -> operand.requireSupported(queries));
     }
 
     /// This integer as a decimal, whose sums have no limit.

@@ -17,11 +17,15 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Runs a [PlanNode.Group] within a memory budget.
 final class HashGrouping {
     private static final int ENTRY_BYTES = 96;
     private static final int ROWS_PER_CHECK = 1_024;
+
+    /// The states of a key travel as one row, so larger sets of values are sent in parts.
+    private static final int STATE_BYTES_MAX = 2 << 20;
 
     private final PlanNode.Group step;
     private final Budget budget;
@@ -54,6 +58,13 @@ final class HashGrouping {
                 stateBytes += state.memoryBytes();
             }
             return stateBytes - before;
+        }
+
+        /// @param sets the positions of the states without a bound
+        boolean isTooLarge(int[] sets) {
+            return stateBytes > STATE_BYTES_MAX
+                    && Arrays.stream(sets).mapToLong(i -> states[i].memoryBytes()).sum()
+                            > STATE_BYTES_MAX;
         }
 
         Tuple encoded() {
@@ -89,6 +100,10 @@ final class HashGrouping {
             return;
         }
         KeyColumns keys = new KeyColumns(step.keys(), step.source());
+        int[] sets =
+                IntStream.range(0, accumulators.size())
+                        .filter(i -> step.aggregates().get(i).keepsValues())
+                        .toArray();
         rows.forEach(row -> {
             Object key = keys.of(row);
             Entry entry = groups.get(key);
@@ -100,7 +115,7 @@ final class HashGrouping {
             }
             entry.add(row);
             bytes += grows ? entry.growth() : 0;
-            if (bytes != 0 && !memory.tryAdd(bytes)) {
+            if (bytes != 0 && (!memory.tryAdd(bytes) || entry.isTooLarge(sets))) {
                 emit(Entry::encoded, out);
             }
         });

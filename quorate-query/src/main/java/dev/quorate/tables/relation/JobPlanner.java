@@ -3,10 +3,14 @@ package dev.quorate.tables.relation;
 import dev.quorate.node.Exchange;
 import dev.quorate.node.Job;
 import dev.quorate.tables.RowValues;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -18,9 +22,12 @@ final class JobPlanner {
     private static final int BROADCAST_MEMORY_DIVISOR = 16;
 
     private final Job job;
+    private final int clusterVersion;
+    private final Map<Table, Boolean> placed = new HashMap<>();
     private final List<Exchange<Long>> exchanges = new ArrayList<>();
 
-    JobPlanner(Job job) {
+    JobPlanner(Job job, int clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.job = job;
     }
 
@@ -50,6 +57,11 @@ final class JobPlanner {
     ///
     /// @return what each partition must still run to get its share of the step's rows
     private PlanNode distribute(PlanNode node) {
+        if (node instanceof PlanNode.Group group
+                && group.aggregates().size() == 1
+                && group.aggregates().getFirst().countsDistinct()) {
+            return distribute(inTwoSteps(group));
+        }
         PlanNode local = node.on(node.inputs().stream().map(this::distribute).toList());
         return switch (local) {
             case PlanNode.Scan _,
@@ -68,6 +80,28 @@ final class JobPlanner {
                             : sort.on(List.of(shuffle(sort, List.of())));
             case PlanNode.Join join -> place(join);
         };
+    }
+
+    /// Counts distinct values by grouping them first, so that they are shuffled and can spill.
+    private static PlanNode inTwoSteps(PlanNode.Group group) {
+        String name = group.columns().getLast().name();
+        List<String> names = PlanNode.concat(group.keys(), List.of(name));
+        PlanNode values =
+                new PlanNode.Project(
+                        group.input(),
+                        names,
+                        PlanNode.concat(
+                                group.keys().stream().map(Expr::column).toList(),
+                                List.of(group.aggregates().getFirst().input)));
+        PlanNode distinct =
+                new PlanNode.Group(
+                        values, names, List.of(), values.columns(), PlanNode.Phase.WHOLE);
+        return new PlanNode.Group(
+                distinct,
+                group.keys(),
+                List.of(Aggregate.count(Expr.column(name)).as(name)),
+                distinct.columns(),
+                PlanNode.Phase.WHOLE);
     }
 
     private PlanNode place(PlanNode.Join join) {
@@ -91,9 +125,14 @@ final class JobPlanner {
     }
 
     /// Whether each row is in the partition of the vShard that this column's value names.
-    private static boolean isPlacedBy(PlanNode node, String column) {
+    private boolean isPlacedBy(PlanNode node, String column) {
         return switch (node) {
-            case PlanNode.Scan scan -> scan.table().placement().equals(column);
+            case PlanNode.Scan scan ->
+                    scan.table().placement().equals(column)
+                            && clusterVersion >= ClusterVersion.V5
+                            && placed.computeIfAbsent(
+                                    scan.table().only(List.of()),
+                                    table -> job.gather(PlacementCheck.PLACED, table) == 1);
             case PlanNode.Filter filter -> isPlacedBy(filter.input(), column);
             case PlanNode.Project project -> {
                 Expr value = project.values().get(project.names().indexOf(column));

@@ -13,7 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// A step of a query, with the steps that produce its rows. Columns are referred to by name.
 sealed interface PlanNode {
     /// The rows of a table in these vShards.
-    record Scan(Table table, VShardSet vshards) implements PlanNode {}
+    ///
+    /// @param reliesOnPlacement whether the vShards were derived from the table's placement; not
+    ///   sent
+    record Scan(Table table, VShardSet vshards, boolean reliesOnPlacement) implements PlanNode {
+        Scan(Table table, VShardSet vshards) {
+            this(table, vshards, /* reliesOnPlacement= */ false);
+        }
+    }
 
     /// The output of an earlier round.
     record Input(int exchange, List<Column> columns) implements PlanNode {}
@@ -138,6 +145,18 @@ sealed interface PlanNode {
                             join.leftKeys(),
                             join.rightKeys(),
                             join.condition());
+        };
+    }
+
+    /// The expressions that this step evaluates.
+    default Stream<Expr> expressions() {
+        return switch (this) {
+            case Scan _, Input _, Union _, Sort _ -> Stream.empty();
+            case Filter filter -> Stream.of(filter.condition());
+            case Project project -> project.values().stream();
+            case Join join -> Stream.of(join.condition());
+            case Group group ->
+                    group.aggregates().stream().flatMap(one -> Stream.of(one.input, one.by));
         };
     }
 

@@ -54,6 +54,15 @@ public final class Relation {
         return new Relation(new PlanNode.Scan(table, vshards));
     }
 
+    /// The rows for which a condition holds, which the table's placement puts in some vShards. Only
+    /// these are asked if the stored rows are known to follow the placement.
+    ///
+    /// @hidden
+    public static Relation placedIn(Table table, VShardSet vshards, Expr condition) {
+        return new Relation(new PlanNode.Scan(table, vshards, !vshards.equals(VShardSet.ALL)))
+                .where(condition);
+    }
+
     /// Queries of only those of their vShards that can have rows; of one, if none can.
     public static Queries narrow(Queries queries, VShardSet stored) {
         VShardSet both = queries.vshards().intersection(stored);
@@ -211,23 +220,9 @@ public final class Relation {
     }
 
     /// Only the rows that follow a row of this sorted relation: the next page. The relation must
-    /// have the `_key` of each table, or the keys of its groups.
+    /// have the sorted columns, and the `_key` of each table or the keys of its groups.
     public Relation after(Row last) {
-        if (!(plan instanceof PlanNode.Sort sort) || !last.columns().equals(columns)) {
-            throw new InvalidInput(
-                    InvalidInput.Problem.UNKNOWN_COLUMN,
-                    "after",
-                    "it must follow orderBy, with a row that has the same columns");
-        }
-        if (RowIdentity.of(plan).isEmpty()) {
-            throw new InvalidInput(
-                    InvalidInput.Problem.UNKNOWN_COLUMN,
-                    "after",
-                    "equal rows would be skipped; keep the _key of each table or the keys of the"
-                            + " groups, or use distinct or stream");
-        }
-        return new Relation(
-                new PlanNode.Sort(sort.input(), sort.keys(), sort.limit(), last.values()));
+        return new Relation(NextPage.of(plan, last));
     }
 
     /// The first rows of the order; without one, of the order by the row's key.

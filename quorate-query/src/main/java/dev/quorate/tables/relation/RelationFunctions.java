@@ -79,7 +79,8 @@ public final class RelationFunctions {
     static final ScanOperation<Scannable, PlanNode, Tuple> SCAN = new Listing();
 
     /// All of them.
-    public static final List<QueryFunction<?, ?>> ALL = List.of(GATHER, STAGE, SCAN);
+    public static final List<QueryFunction<?, ?>> ALL =
+            List.of(GATHER, STAGE, SCAN, PlacementCheck.PLACED);
 
     private RelationFunctions() {}
 

@@ -1,10 +1,13 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.node.Queries;
+import dev.quorate.node.RejectedException;
+import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Tuple;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +17,8 @@ final class RelationRun {
     private RelationRun() {}
 
     static Stream<Tuple> start(PlanNode whole, Queries asked) {
-        PlanNode plan = ColumnPruning.of(whole);
+        whole.all().flatMap(PlanNode::expressions).forEach(one -> one.requireSupported(asked));
+        PlanNode plan = PlacementCheck.widen(ColumnPruning.of(whole), asked);
         Queries queries =
                 Relation.narrow(
                         asked,
@@ -29,12 +33,24 @@ final class RelationRun {
         }
         if (plan.all().anyMatch(node -> node.inputs().size() > 1)) {
             return queries.atOneMomentIfPossible()
-                    .streamJob("quorate.join", job -> new JobPlanner(job).run(plan));
+                    .streamJob(
+                            "quorate.join " + tablesOf(plan),
+                            job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
         }
         List<Tuple> gathered = gather(plan, queries);
         return gathered != null
                 ? gathered.stream()
-                : queries.streamJob("quorate.relation", job -> new JobPlanner(job).run(plan));
+                : queries.streamJob(
+                        "quorate.relation " + tablesOf(plan),
+                        job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
+    }
+
+    private static String tablesOf(PlanNode plan) {
+        return plan.all()
+                .filter(PlanNode.Scan.class::isInstance)
+                .map(scan -> ((PlanNode.Scan) scan).table().name())
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     /// Gathers the lowest aggregation or limit, and runs the steps above it here; null if that
@@ -54,10 +70,14 @@ final class RelationRun {
         }
         int width = plan.columns().size();
         List<Tuple> rows = new ArrayList<>();
-        new PlanRunner(_ -> gathered.rows()::forEach, CallerBudget.INSTANCE)
-                .run(
-                        local(plan, new PlanNode.Input(0, remote.columns())),
-                        row -> rows.add(Tuple.copyOf(row, width)));
+        try {
+            new PlanRunner(_ -> gathered.rows()::forEach, CallerBudget.INSTANCE)
+                    .run(
+                            local(plan, new PlanNode.Input(0, remote.columns())),
+                            row -> rows.add(Tuple.copyOf(row, width)));
+        } catch (QueryFailure failure) {
+            throw new RejectedException(failure.outcome());
+        }
         return rows;
     }
 

@@ -25,19 +25,7 @@ public record SortKey(String column, boolean isDescending) {
     /// The total order of rows with these columns: by the keys, and then by all other ordered
     /// columns, the row's key first (rule Q9).
     public static Comparator<RowValues> order(List<SortKey> keys, List<Column> columns) {
-        List<Integer> first =
-                keys.stream()
-                        .map(key ->
-                                Evaluator.of(Expr.column(key.column), columns)
-                                        .requireOrdered()
-                                        .column())
-                        .toList();
-        Stream<Integer> rest =
-                IntStream.range(0, columns.size())
-                        .boxed()
-                        .filter(i -> columns.get(i).type().isOrdered() && !first.contains(i))
-                        .sorted(Comparator.comparing(i -> !isKey(columns.get(i))));
-        int[] order = Stream.concat(first.stream(), rest).mapToInt(i -> i).toArray();
+        int[] order = positions(keys, columns);
         int[] signs =
                 IntStream.range(0, order.length)
                         .map(i -> i < keys.size() && keys.get(i).isDescending ? -1 : 1)
@@ -61,6 +49,23 @@ public record SortKey(String column, boolean isDescending) {
             }
             return 0;
         };
+    }
+
+    /// The columns that [#order] compares, in that sequence.
+    static int[] positions(List<SortKey> keys, List<Column> columns) {
+        List<Integer> first =
+                keys.stream()
+                        .map(key ->
+                                Evaluator.of(Expr.column(key.column), columns)
+                                        .requireOrdered()
+                                        .column())
+                        .toList();
+        Stream<Integer> rest =
+                IntStream.range(0, columns.size())
+                        .boxed()
+                        .filter(i -> columns.get(i).type().isOrdered() && !first.contains(i))
+                        .sorted(Comparator.comparing(i -> !isKey(columns.get(i))));
+        return Stream.concat(first.stream(), rest).mapToInt(i -> i).toArray();
     }
 
     /// Whether a column has the keys of a table, perhaps under a prefix.

@@ -11,6 +11,7 @@ import java.util.PriorityQueue;
 /// The hits of one group with the lowest scores, and among equal ones the lowest keys.
 final class BestHits {
     static final int ROWS_PER_CHECK = 1_024;
+    private static final long SPARE_BYTES_MAX = 1 << 20;
 
     private final SearchRequest request;
     private final Budget budget;
@@ -48,8 +49,9 @@ final class BestHits {
                                     ? best.remove().row().values().memoryBytes()
                                     : 0);
             if (bytes > reservedBytes) {
-                budget.reserve(2 * bytes - reservedBytes);
-                reservedBytes = 2 * bytes;
+                long wanted = bytes + Math.min(bytes, SPARE_BYTES_MAX);
+                budget.reserve(wanted - reservedBytes);
+                reservedBytes = wanted;
             }
         }
     }
@@ -62,6 +64,11 @@ final class BestHits {
     /// Hits that are merged with others are at most as many again; all others stay reserved.
     List<Hit> finish() {
         budget.release(request.count() <= Hit.COUNT_MAX ? reservedBytes : reservedBytes - bytes);
+        return sorted();
+    }
+
+    /// The hits, which stay reserved.
+    List<Hit> sorted() {
         return best.stream().sorted(Hit.NEAREST_FIRST).toList();
     }
 }

@@ -7,24 +7,34 @@ import dev.quorate.service.MovableState;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.tables.Shapes;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.geom.PrecisionModel;
 import org.locationtech.jts.index.strtree.STRtree;
-import org.locationtech.jts.operation.relateng.RelateNG;
-import org.locationtech.jts.operation.relateng.RelatePredicate;
+import org.locationtech.jts.io.ParseException;
+import org.locationtech.jts.io.WKTReader;
+import org.locationtech.jts.io.WKTWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Named areas, and the events when an entity enters or leaves them. Each report carries the fences
 /// that contain its position, and the entity's key derives the events: they occur once, whichever
 /// nodes report. Every node must host [#FENCES] and [#PRESENCE]. Thread-safe.
 public final class Geofences {
     private static final String KEY = "fences";
+    private static final Logger LOG = LoggerFactory.getLogger(Geofences.class);
+
+    /// By default, well-known text is rounded to 16 decimal places.
+    private static final PrecisionModel ALL_DIGITS = new PrecisionModel(1e300);
 
     /// The fences of the cluster, under one key.
     public static final Service<Definition, Long, Fences> FENCES =
@@ -64,7 +74,9 @@ public final class Geofences {
 
     /// Adds or replaces a fence; an entity enters or leaves it with its next report.
     public void define(String name, Geometry area) {
-        var _ = fences.write(KEY, new Definition(name, Shapes.normalize(name, area).toText()));
+        WKTWriter text = new WKTWriter();
+        text.setPrecisionModel(ALL_DIGITS);
+        var _ = fences.write(KEY, new Definition(name, text.write(Shapes.normalize(name, area))));
     }
 
     /// Removes a fence.
@@ -81,29 +93,49 @@ public final class Geofences {
             known = index(present);
             index = known;
         }
-        List<String> inside = new ArrayList<>();
-        known.fences()
-                .query(
-                        at.getEnvelopeInternal(),
-                        item -> {
-                            if (item instanceof Fence fence
-                                    && RelateNG.relate(
-                                            fence.area(), at, RelatePredicate.intersects())) {
-                                inside.add(fence.name());
-                            }
-                        });
-        return presence.write(entity, new Presence(inside.stream().sorted().toList()));
+        Set<String> inside = new TreeSet<>();
+        GlobeShape position = new GlobeShape(at);
+        for (Envelope box : GlobeShape.boxesOf(at)) {
+            known.fences()
+                    .query(
+                            box,
+                            item -> {
+                                if (item instanceof Fence fence
+                                        && position.intersects(fence.area())) {
+                                    inside.add(fence.name());
+                                }
+                            });
+        }
+        return presence.write(entity, new Presence(List.copyOf(inside)));
     }
 
     private static Index index(Fences all) {
         STRtree tree = new STRtree();
         all.areas()
                 .forEach((name, text) -> {
-                    Geometry area = Shapes.parse(text);
-                    tree.insert(area.getEnvelopeInternal(), new Fence(name, area));
+                    for (Geometry part : partsOf(name, text)) {
+                        tree.insert(part.getEnvelopeInternal(), new Fence(name, part));
+                    }
                 });
         tree.build();
         return new Index(all.version(), tree);
+    }
+
+    /// Each part is checked alone, since earlier releases stored overlapping ones as a
+    /// MultiPolygon.
+    private static List<Geometry> partsOf(String name, String text) {
+        try {
+            return Shapes.simpleParts(new WKTReader().read(text))
+                    .filter(part -> !part.isEmpty())
+                    .map(part -> Shapes.normalize(name, part))
+                    .toList();
+        } catch (ParseException | IllegalArgumentException invalid) {
+            LOG.warn(
+                    "Fence {} is ignored until it is defined again: {}",
+                    name,
+                    invalid.getMessage());
+            return List.of();
+        }
     }
 
     /// A state with one value per key.

@@ -2,7 +2,6 @@ package dev.quorate.tables.search;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
-import dev.quorate.query.GatherOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
@@ -15,7 +14,6 @@ import dev.quorate.tables.relation.Expr;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.lucene.index.LeafReaderContext;
@@ -48,7 +46,7 @@ record SearchRequest(
                                     in.i32(),
                                     in.bytes()));
 
-    private static final Codec<List<Hit>> HITS =
+    static final Codec<List<Hit>> HITS =
             Formats.of(
                     (out, hits) ->
                             Formats.writeAll(
@@ -70,32 +68,6 @@ record SearchRequest(
                                                 new Row(columns, Values.decode(in.bytes())),
                                                 Double.longBitsToDouble(in.i64())));
                     });
-
-    /// Searches one group.
-    interface Search<V> {
-        void run(V view, VShardSet mask, SearchRequest request, BestHits hits, Budget budget)
-                throws IOException;
-    }
-
-    /// The operation that returns the hits with the lowest scores.
-    static <V> GatherOperation<V, SearchRequest, List<Hit>> operation(
-            String name, Class<V> view, Search<V> search) {
-        return GatherOperation.of(
-                name,
-                view,
-                FORMAT,
-                HITS,
-                (opened, mask, request, budget) -> {
-                    BestHits hits = new BestHits(request, budget);
-                    try {
-                        search.run(opened, mask, request, hits, budget);
-                    } catch (IOException failure) {
-                        throw new UncheckedIOException(failure);
-                    }
-                    return hits.finish();
-                },
-                (request, left, right) -> Hit.merge(left, right, Hit.NEAREST_FIRST, request.count));
-    }
 
     Column column() {
         return table.columns().get(position);

@@ -2,16 +2,17 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.KeyLayout;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Shapes;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Values;
 import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.PlacementCheck;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -36,8 +37,6 @@ import org.apache.lucene.util.FixedBitSet;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.Point;
-import org.locationtech.jts.operation.relateng.RelateNG;
-import org.locationtech.jts.operation.relateng.RelatePredicate;
 
 /// Searches a column of [Shapes]: Lucene finds bounding boxes, and JTS decides. Hits are ordered by
 /// their distance in metres, which is 0 unless a point is given, and then by key. Immutable.
@@ -47,8 +46,8 @@ public final class Spatial {
     private static final int CELLS_MAX = 4_096;
     private static final List<Test> TESTS = List.of(Test.values());
 
-    static final GatherOperation<Indexed, SearchRequest, List<Hit>> FIND =
-            SearchRequest.operation("quorate.spatial", Indexed.class, Spatial::find);
+    static final SearchOperation<Indexed> FIND =
+            new SearchOperation<>("quorate.spatial", Indexed.class, Spatial::find);
 
     private enum Test {
         INTERSECTS,
@@ -81,8 +80,8 @@ public final class Spatial {
         return new Spatial(selection.fetch(columns), cellDegrees);
     }
 
-    /// Asks only the vShards of the grid cells that a search touches. Every row must be a point
-    /// whose key comes from [#key] of this grid.
+    /// Asks only the vShards of the grid cells that a search touches. That needs a table that is
+    /// written as [#table], with keys from [#key]; for any other one, all vShards are asked.
     public Spatial onGrid(double degrees) {
         InvalidInput.requireRange("degrees", degrees, 0.001, 90);
         return new Spatial(selection, degrees);
@@ -90,16 +89,17 @@ public final class Spatial {
 
     /// The key of a point on the grid.
     public String key(Point at, String id) {
+        return grid().tag(at) + id;
+    }
+
+    /// The table with the grid as its placement, to write points.
+    public Table table() {
+        return selection.table().withLayout(grid());
+    }
+
+    private KeyLayout.Grid grid() {
         InvalidInput.requireRange("degrees of the grid", cellDegrees, 0.001, 90);
-        return tag(cell(at.getX()), cell(at.getY())) + id;
-    }
-
-    private long cell(double degrees) {
-        return (long) Math.floor(degrees / cellDegrees);
-    }
-
-    private static String tag(long x, long y) {
-        return "{" + x + "," + y + "}";
+        return new KeyLayout.Grid(selection.column().name(), cellDegrees);
     }
 
     /// The rows that share a point with a shape.
@@ -139,14 +139,18 @@ public final class Spatial {
                 Values.write(new BytesWriter().choice(TESTS, test), shape)
                         .i64(Double.doubleToLongBits(metres))
                         .finish();
-        return Relation.narrow(queries, vshardsOf(boxes(test, shape, metres)))
-                .gather(FIND, selection.request(count, parameters));
+        VShardSet cells = vshardsOf(boxes(test, shape, metres));
+        boolean skips =
+                !cells.equals(VShardSet.ALL) && PlacementCheck.holds(queries, table(), cells);
+        return FIND.ask(
+                skips ? Relation.narrow(queries, cells) : queries,
+                selection.request(count, parameters));
     }
 
     private static List<Envelope> boxes(Test test, Geometry shape, double metres) {
         return test == Test.DISTANCE || test == Test.NEAREST
                 ? Sphere.around((Point) shape, metres)
-                : LuceneFields.boxesOf(shape);
+                : GlobeShape.boxesOf(shape);
     }
 
     private VShardSet vshardsOf(List<Envelope> boxes) {
@@ -159,11 +163,12 @@ public final class Spatial {
                         > CELLS_MAX) {
             return VShardSet.ALL;
         }
+        KeyLayout.Grid grid = grid();
         List<VShardId> vshards = new ArrayList<>();
         for (Envelope box : boxes) {
-            for (long x = cell(box.getMinX()); x <= cell(box.getMaxX()); x++) {
-                for (long y = cell(box.getMinY()); y <= cell(box.getMaxY()); y++) {
-                    vshards.add(Table.vshardOf(tag(x, y)));
+            for (long x = grid.cell(box.getMinX()); x <= grid.cell(box.getMaxX()); x++) {
+                for (long y = grid.cell(box.getMinY()); y <= grid.cell(box.getMaxY()); y++) {
+                    vshards.add(Table.vshardOf(grid.tag(x, y)));
                 }
             }
         }
@@ -177,7 +182,7 @@ public final class Spatial {
         Test test = in.choice(TESTS);
         Geometry shape = (Geometry) Objects.requireNonNull(Values.read(in));
         double metresMax = Double.longBitsToDouble(in.i64());
-        RelateNG prepared = RelateNG.prepare(shape);
+        GlobeShape prepared = new GlobeShape(shape);
         for (double radius = test == Test.NEAREST ? FIRST_RADIUS_METRES : metresMax;
                 ;
                 radius *= RADIUS_GROWTH) {
@@ -197,12 +202,9 @@ public final class Spatial {
                                         : 0;
                         boolean matches =
                                 switch (test) {
-                                    case INTERSECTS ->
-                                            prepared.evaluate(other, RelatePredicate.intersects());
-                                    case CONTAINS ->
-                                            prepared.evaluate(other, RelatePredicate.within());
-                                    case WITHIN ->
-                                            prepared.evaluate(other, RelatePredicate.contains());
+                                    case INTERSECTS -> prepared.intersects(other);
+                                    case CONTAINS -> prepared.isWithin(other);
+                                    case WITHIN -> prepared.contains(other);
                                     case DISTANCE, NEAREST -> distance <= metres;
                                 };
                         if (matches) {

@@ -28,6 +28,9 @@ public final class Sphere {
 
     /// The distance from a point to the nearest point of a shape; 0 within it.
     public static double distance(Point from, Geometry shape) {
+        if (GlobeShape.isAtEdge(from) && new GlobeShape(from).intersects(shape)) {
+            return 0;
+        }
         if (shape instanceof Point point) {
             return RADIUS_METRES * angle(unit(from.getCoordinate()), unit(point.getCoordinate()));
         }

@@ -2,7 +2,6 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
@@ -48,8 +47,8 @@ public final class Text {
     private static final int WORDS_MAX = 1_000;
 
     /// Its scores are negated, so that the best hit has the lowest one.
-    static final GatherOperation<Indexed, SearchRequest, List<Hit>> SCORE =
-            SearchRequest.operation("quorate.text.score", Indexed.class, Text::score);
+    static final SearchOperation<Indexed> SCORE =
+            new SearchOperation<>("quorate.text.score", Indexed.class, Text::score);
 
     private final Selection selection;
 
@@ -78,26 +77,29 @@ public final class Text {
         Map<Bytes, Integer> words = analyze(text);
         InvalidInput.requireRange("different words", words.size(), 0, WORDS_MAX);
         List<Bytes> terms = List.copyOf(words.keySet());
-        return queries.job(
-                "quorate.text",
-                job -> {
-                    List<Long> counts =
-                            job.gather(
-                                    TextStatistics.COUNT,
-                                    selection.request(
-                                            count, new BytesWriter().list(terms).finish()));
-                    BytesWriter out = new BytesWriter().i64(counts.get(0)).i64(counts.get(1));
-                    for (int i = 0; i < terms.size(); i++) {
-                        if (counts.get(2 + i) > 0) {
-                            out.bytes(terms.get(i))
-                                    .i64(counts.get(2 + i))
-                                    .i32(words.getOrDefault(terms.get(i), 1));
-                        }
-                    }
-                    return job.gather(SCORE, selection.request(count, out.finish())).stream()
-                            .map(hit -> new Hit(hit.row(), -hit.score()))
-                            .toList();
-                });
+        selection.filter().requireSupported(queries);
+        List<Hit> negated =
+                SCORE.ask(
+                        queries,
+                        "quorate.text",
+                        job -> {
+                            List<Long> counts =
+                                    job.gather(
+                                            TextStatistics.COUNT,
+                                            selection.request(
+                                                    count, new BytesWriter().list(terms).finish()));
+                            BytesWriter out =
+                                    new BytesWriter().i64(counts.get(0)).i64(counts.get(1));
+                            for (int i = 0; i < terms.size(); i++) {
+                                if (counts.get(2 + i) > 0) {
+                                    out.bytes(terms.get(i))
+                                            .i64(counts.get(2 + i))
+                                            .i32(words.getOrDefault(terms.get(i), 1));
+                                }
+                            }
+                            return selection.request(count, out.finish());
+                        });
+        return negated.stream().map(hit -> new Hit(hit.row(), -hit.score())).toList();
     }
 
     /// The terms of a text, and how often each occurs.

@@ -2,7 +2,6 @@ package dev.quorate.tables.search;
 
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
-import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.RowValues;
@@ -15,11 +14,12 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.ReaderUtil;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.KnnFloatVectorQuery;
 import org.apache.lucene.search.ScoreDoc;
@@ -30,10 +30,16 @@ import org.apache.lucene.util.FixedBitSet;
 public final class Vectors {
     private static final int CANDIDATES = 64;
 
-    static final GatherOperation<Scannable, SearchRequest, List<Hit>> EXACT =
-            SearchRequest.operation("quorate.vectors.exact", Scannable.class, Vectors::scan);
-    static final GatherOperation<Indexed, SearchRequest, List<Hit>> HNSW =
-            SearchRequest.operation("quorate.vectors.hnsw", Indexed.class, Vectors::walk);
+    /// Candidates beyond the requested hits show whether the scores separate these from other rows.
+    private static final int SPARE_CANDIDATES = 16;
+
+    /// Lucene's scores are floats; closer ones than this may differ only by rounding.
+    private static final int SCORE_ERROR_ULPS = 64;
+
+    static final SearchOperation<Scannable> EXACT =
+            new SearchOperation<>("quorate.vectors.exact", Scannable.class, Vectors::scan);
+    static final SearchOperation<Indexed> HNSW =
+            new SearchOperation<>("quorate.vectors.hnsw", Indexed.class, Vectors::walk);
 
     /// Hits from HNSW graphs. Their distances are exact, but nearer rows may be missing, and
     /// replicas may find different ones.
@@ -76,12 +82,12 @@ public final class Vectors {
 
     /// The nearest rows, by comparing all of them.
     public List<Hit> exact(Queries queries, float[] vector, int count) {
-        return queries.gather(EXACT, request(vector, count));
+        return EXACT.ask(queries, request(vector, count));
     }
 
     /// The nearest rows that the HNSW graphs find.
     public Approximate nearest(Queries queries, float[] vector, int count) {
-        return new Approximate(queries.gather(HNSW, request(vector, count)));
+        return new Approximate(HNSW.ask(queries, request(vector, count)));
     }
 
     private SearchRequest request(float[] vector, int count) {
@@ -139,7 +145,7 @@ public final class Vectors {
             throws IOException {
         BytesReader in = new BytesReader(request.parameters());
         float[] target = (float[]) Objects.requireNonNull(Values.read(in));
-        int candidates = Math.max(request.count(), in.i32());
+        int candidates = Math.max(request.count() + SPARE_CANDIDATES, in.i32());
         List<LeafReaderContext> segments = view.reader().leaves();
         List<FixedBitSet> eligible = new ArrayList<>();
         for (LeafReaderContext segment : segments) {
@@ -157,13 +163,32 @@ public final class Vectors {
                                         target,
                                         candidates,
                                         isAll ? null : new DocumentsQuery(eligible)),
-                                request.count())
+                                candidates)
                         .scoreDocs;
-        for (ScoreDoc hit : found) {
-            LeafReaderContext segment = segments.get(ReaderUtil.subIndex(hit.doc, segments));
+        boolean isRanked =
+                found.length == candidates
+                        && differ(found[request.count() - 1], found[candidates - 1]);
+        // exact distances decide: among the candidates, or among all rows if the scores cannot rank
+        // them
+        int[] close = Arrays.stream(found).mapToInt(hit -> hit.doc).sorted().toArray();
+        for (LeafReaderContext segment : segments) {
+            FixedBitSet documents = eligible.get(segment.ord);
             Indexed.Documents row = view.rows(segment, request.table());
-            row.moveTo(hit.doc - segment.docBase);
-            offer(row, target, request, hits);
+            IntStream compared =
+                    isRanked
+                            ? Arrays.stream(close)
+                                    .map(document -> document - segment.docBase)
+                                    .filter(document ->
+                                            document >= 0 && document < documents.length())
+                            : IntStream.range(0, documents.length()).filter(documents::get);
+            compared.forEach(document -> {
+                row.moveTo(document);
+                offer(row, target, request, hits);
+            });
         }
+    }
+
+    private static boolean differ(ScoreDoc better, ScoreDoc worse) {
+        return better.score - worse.score > SCORE_ERROR_ULPS * Math.ulp(better.score);
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.coordination.Candidate;
+import dev.quorate.tables.RetentionSettings;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.store.TableClient;
 import dev.quorate.tables.store.WriteFailed;
@@ -34,7 +35,7 @@ public final class Retention implements AutoCloseable {
         this.node = node;
         this.series = series;
         client = new TableClient(node);
-        deletedSetting = "tables." + series.table().name() + ".deleted";
+        deletedSetting = new RetentionSettings(series.table().name()).deleted();
         thread = Thread.ofVirtual().name("quorate-retention").start(this::run);
     }
 

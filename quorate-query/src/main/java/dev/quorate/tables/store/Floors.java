@@ -25,6 +25,8 @@ final class Floors {
                                 floor.table(),
                                 floor,
                                 (old, next) -> next.least() > old.least() ? next : old);
+            } else if (change instanceof TableChange.Clear(VShardId vshard, String table)) {
+                floors.getOrDefault(vshard, new TreeMap<>()).remove(table);
             }
         }
     }

@@ -7,18 +7,21 @@ import dev.quorate.query.MergedIterator;
 import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Spliterators;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The rows and bounds of a group at one log index, for snapshots, backups, moves and checks. All
-/// of them copy rows, not files: replicas have equal rows in different segments.
+/// The rows, declarations and bounds of a group at one log index, for snapshots, backups, moves and
+/// checks. All of them copy rows, not files: replicas have equal rows in different segments.
 ///
 /// A *piece* is a piece of the services after its length, followed by [TableChange]s.
 record FrozenTables(TableView view, List<TableChange.Floor> floors) {
@@ -44,11 +47,20 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
         return new RowWalk(view.reader(), vshard.value(), vshard.value() + 1);
     }
 
-    List<TableChange> floorsOf(VShardId vshard) {
-        return List.copyOf(floors.stream().filter(floor -> floor.vshard().equals(vshard)).toList());
+    /// The declarations and bounds of a vShard.
+    List<TableChange> rulesOf(VShardId vshard) {
+        return rules(view.declarations(), floors, VShardSet.of(List.of(vshard)));
     }
 
-    /// A snapshot is its format, and then parts after their lengths: the services, the bounds, and
+    static List<TableChange> rules(
+            Declarations declarations, List<TableChange.Floor> floors, VShardSet vshards) {
+        return Stream.<TableChange>concat(
+                        declarations.within(vshards).stream(),
+                        floors.stream().filter(floor -> vshards.contains(floor.vshard().value())))
+                .toList();
+    }
+
+    /// A snapshot is its format, and then parts after their lengths: the services, the rules, and
     /// pages of rows. An empty part after these ends it.
     StateMachine.Checkpoint checkpoint(StateMachine.Checkpoint services) {
         return new StateMachine.Checkpoint() {
@@ -56,7 +68,8 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
             public void writeTo(StateMachine.SnapshotWriter out) {
                 out.write(new byte[] {SNAPSHOT_FORMAT}, 0, 1);
                 writePart(written(services), out);
-                writePart(TableChange.encode(floors), out);
+                writePart(
+                        TableChange.encode(rules(view.declarations(), floors, VShardSet.ALL)), out);
                 RowWalk walk = new RowWalk(view.reader(), 0, VShardId.COUNT);
                 List<RowWalk.Stored> page = new ArrayList<>();
                 // pages end at the same rows whatever was deleted between them
@@ -141,9 +154,9 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
                             }
                         };
                 List<Bytes> bounds =
-                        floorsOf(vshard).isEmpty()
+                        rulesOf(vshard).isEmpty()
                                 ? List.of()
-                                : List.of(piece(Bytes.EMPTY, floorsOf(vshard)));
+                                : List.of(piece(Bytes.EMPTY, rulesOf(vshard)));
                 return new MergedIterator<Bytes>(
                         List.of(
                                 bounds.iterator(),
@@ -171,13 +184,35 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
                 .iterator();
     }
 
-    /// The bounds, then the rows, then the services.
-    StateScan scan(StateScan services) {
+    private static List<StateScan.Row> scanned(TableChange.Declare known) {
+        Bytes key = Bytes.utf8("declaration of " + known.declaration().table().name());
+        Bytes hash =
+                new BytesWriter()
+                        .i64(Hash64.of(known.declaration().writeTo(new BytesWriter()).finish()))
+                        .finish();
+        return known.vshards().toList().stream()
+                .map(vshard -> new StateScan.Row(vshard, key, hash))
+                .toList();
+    }
+
+    /// Verifies the files, and lists the declarations, the bounds, the rows and the services.
+    StateScan scan(StateScan services, VerifiedDirectory.Scrub files) {
+        Iterator<TableChange.Declare> declarations =
+                view.declarations().within(VShardSet.ALL).iterator();
         return new StateScan() {
             private @Nullable RowWalk walk;
 
             @Override
             public Page next(int bytesMax) {
+                long verified = files.next(bytesMax);
+                if (verified > 0) {
+                    return new Page(List.of(), verified, /* isLast= */ false);
+                }
+                if (declarations.hasNext()) {
+                    List<StateScan.Row> declared = scanned(declarations.next());
+                    return new Page(
+                            declared, (long) Long.BYTES * declared.size(), /* isLast= */ false);
+                }
                 List<StateScan.Row> rows = new ArrayList<>();
                 if (walk == null) {
                     walk = new RowWalk(view.reader(), 0, VShardId.COUNT);
@@ -208,6 +243,7 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
 
             @Override
             public void close() {
+                files.close();
                 services.close();
                 view.close();
             }

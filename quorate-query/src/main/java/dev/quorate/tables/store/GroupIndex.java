@@ -1,12 +1,15 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +19,6 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.store.Directory;
-import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.store.NRTCachingDirectory;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ final class GroupIndex implements AutoCloseable {
     }
 
     private final IndexingThreads threads;
+    private final VerifiedDirectory files;
     private final Directory directory;
     private final IndexWriter writer;
     private final DocumentSets sets = new DocumentSets();
@@ -56,19 +59,23 @@ final class GroupIndex implements AutoCloseable {
 
     // on the indexing threads, one at a time
     private @Nullable DirectoryReader newest;
+    // the vShards that have changed since `newest` was opened
+    private final BitSet stale = new BitSet();
 
-    /// Opens the last commit; what was written after it is dropped.
-    GroupIndex(Path path, IndexingThreads threads) throws IOException {
+    /// Verifies and opens the last commit; what was written after it is dropped.
+    GroupIndex(VerifiedDirectory files, IndexingThreads threads) throws IOException {
+        this.files = files;
         this.threads = threads;
-        directory =
-                new NRTCachingDirectory(FSDirectory.open(path), CACHED_MIB_MAX / 2, CACHED_MIB_MAX);
+        directory = new NRTCachingDirectory(files, CACHED_MIB_MAX / 2, CACHED_MIB_MAX);
         try {
+            files.verifyLastCommit();
             writer =
                     new IndexWriter(
                             directory,
                             new IndexWriterConfig(LuceneFields.ANALYZER)
                                     .setCodec(new IndexFormat())
                                     .setCommitOnClose(false)
+                                    .setMergeScheduler(threads.newMergeScheduler())
                                     .setMaxFullFlushMergeWaitMillis(0));
         } catch (IOException | RuntimeException failure) {
             directory.close();
@@ -79,8 +86,7 @@ final class GroupIndex implements AutoCloseable {
         if (!commit.getOrDefault(FORMAT_KEY, FORMAT).equals(FORMAT)) {
             IOUtils.close(writer::rollback, directory);
             throw new IOException(
-                    path
-                            + " has format "
+                    "it has format "
                             + commit.get(FORMAT_KEY)
                             + "; start the node with a newer release");
         }
@@ -115,8 +121,59 @@ final class GroupIndex implements AutoCloseable {
                         .whenComplete((_, _) -> room.release(permits));
     }
 
+    /// The work that applies changes.
+    Work applying(List<TableChange> changes) {
+        return open -> {
+            for (TableChange change : changes) {
+                RowDocuments.apply(change, open, this::find);
+                switch (change) {
+                    case TableChange.Put put -> markStale(put.rows());
+                    case TableChange.Merge merge -> markStale(merge.rows());
+                    case TableChange.Delete delete ->
+                            delete.keys().forEach(key -> stale.set(Table.vshardOf(key).value()));
+                    case TableChange.Purge purge -> stale.set(purge.below().vshard().value());
+                    case TableChange.Clear clear -> stale.set(clear.vshard().value());
+                    case TableChange.Floor _, TableChange.Declare _, TableChange.Expect _ -> {}
+                }
+            }
+        };
+    }
+
+    private void markStale(List<Bytes> rows) {
+        rows.forEach(row -> stale.set(Table.vshardOf(RowDocuments.keyOf(row)).value()));
+    }
+
+    /// The work that removes the rows of a vShard.
+    Work removing(VShardId vshard) {
+        return open -> {
+            RowDocuments.remove(vshard, open);
+            stale.set(vshard.value());
+        };
+    }
+
+    /// The work that removes all rows.
+    Work clearing() {
+        return open -> {
+            open.deleteAll();
+            stale.set(0, VShardId.COUNT);
+        };
+    }
+
+    private RowWalk.@Nullable Stored find(String table, String key) throws IOException {
+        VShardId vshard = Table.vshardOf(key);
+        DirectoryReader reader = newest == null || stale.get(vshard.value()) ? reopen() : newest;
+        SegmentRows row = RowDocuments.find(reader, new Table(table, List.of(), ""), key);
+        return row == null
+                ? null
+                : new RowWalk.Stored(vshard, row.declaration(), SegmentRows.copyOf(row.encoded()));
+    }
+
+    VerifiedDirectory files() {
+        return files;
+    }
+
     /// A view of all changes so far. Reopening takes milliseconds, so it is queued too.
-    TableView view() {
+    TableView view(Declarations declarations) {
         if (unchanged == null) {
             CompletableFuture<DirectoryReader> reader = new CompletableFuture<>();
             var _ =
@@ -131,12 +188,13 @@ final class GroupIndex implements AutoCloseable {
                                     reader.completeExceptionally(failure);
                                 }
                             });
-            unchanged = new TableView(reader, sets);
+            unchanged = new TableView(reader, sets, declarations.frozen());
         }
         return unchanged.retain();
     }
 
     private DirectoryReader reopen() throws IOException {
+        stale.clear();
         DirectoryReader before = newest;
         DirectoryReader opened =
                 before == null

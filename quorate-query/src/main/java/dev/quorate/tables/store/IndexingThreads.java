@@ -5,19 +5,32 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.lucene.index.ConcurrentMergeScheduler;
+import org.apache.lucene.index.MergeScheduler;
 
 /// The threads and the buffer memory that the indexes of a node share. Idle threads end.
 final class IndexingThreads implements Executor {
     private static final int IDLE_SECONDS = 5;
     private static final double BUFFER_MIB_MAX = 64;
 
-    private final ThreadPoolExecutor pool;
+    private final Executor pool;
+    private final Supplier<MergeScheduler> merges;
     private final AtomicInteger indexes = new AtomicInteger();
 
     IndexingThreads() {
+        this(newPool(), ConcurrentMergeScheduler::new);
+    }
+
+    IndexingThreads(Executor pool, Supplier<MergeScheduler> merges) {
+        this.merges = merges;
+        this.pool = pool;
+    }
+
+    private static Executor newPool() {
         // at least two, since a commit waits for the disk
         int threads = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
-        pool =
+        ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
                         threads,
                         threads,
@@ -26,11 +39,16 @@ final class IndexingThreads implements Executor {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().name("quorate-indexing-", 0).daemon().factory());
         pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     @Override
     public void execute(Runnable work) {
         pool.execute(work);
+    }
+
+    MergeScheduler newMergeScheduler() {
+        return merges.get();
     }
 
     void opened() {

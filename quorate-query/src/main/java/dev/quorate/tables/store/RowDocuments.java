@@ -12,6 +12,7 @@ import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.lucene.document.BinaryDocValuesField;
 import org.apache.lucene.document.Document;
@@ -19,14 +20,20 @@ import org.apache.lucene.document.Field;
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.SortedDocValuesField;
 import org.apache.lucene.document.StringField;
+import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.search.BooleanClause;
 import org.apache.lucene.search.BooleanQuery;
+import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.PrefixQuery;
 import org.apache.lucene.search.TermQuery;
+import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
+import org.jspecify.annotations.Nullable;
 
 /// How a row is a Lucene document; `docs/formats/query.md` lists the fields.
 final class RowDocuments {
@@ -75,13 +82,25 @@ final class RowDocuments {
                 && !column.name().equals(Column.KEY);
     }
 
-    static void apply(TableChange change, IndexWriter writer) throws IOException {
+    /// Finds stored rows, after all earlier changes.
+    interface Lookup {
+        RowWalk.@Nullable Stored find(String table, String key) throws IOException;
+    }
+
+    static void apply(TableChange change, IndexWriter writer, Lookup stored) throws IOException {
         switch (change) {
             case TableChange.Put put -> put(put, writer);
             case TableChange.Delete(String table, List<String> keys) ->
                     writer.deleteDocuments(
                             keys.stream().map(key -> id(table, key)).toArray(Term[]::new));
-            case TableChange.Floor _ -> {}
+            case TableChange.Merge(Table table, List<Bytes> rows) -> {
+                for (Bytes row : rows) {
+                    put(merged(table, row, stored.find(table.name(), keyOf(row))), writer);
+                }
+            }
+            case TableChange.Clear(VShardId vshard, String table) ->
+                    writer.deleteDocuments(new Term(PART, part(vshard.value(), table)));
+            case TableChange.Floor _, TableChange.Declare _, TableChange.Expect _ -> {}
             case TableChange.Purge(TableChange.Floor below) -> {
                 if (below.least() > Long.MIN_VALUE) {
                     String field =
@@ -106,6 +125,47 @@ final class RowDocuments {
                 }
             }
         }
+    }
+
+    static String keyOf(Bytes row) {
+        return (String) Objects.requireNonNull(Values.readAt(row.asBuffer(), 0));
+    }
+
+    /// A row, followed by the other columns of the one that it replaces.
+    private static TableChange.Put merged(Table table, Bytes row, RowWalk.@Nullable Stored old) {
+        if (old == null) {
+            return new TableChange.Put(table, List.of(row));
+        }
+        Map<String, Column> columns = TableEvolution.byName(table);
+        BytesWriter values = new BytesWriter().raw(row.toByteArray(), row.length());
+        Tuple kept = Values.decode(old.row());
+        for (int i = 0; i < kept.width(); i++) {
+            Column column = old.table().columns().get(i);
+            if (columns.putIfAbsent(column.name(), column) == null) {
+                Values.write(values, kept.get(i));
+            }
+        }
+        return new TableChange.Put(
+                new Table(table.name(), List.copyOf(columns.values()), table.placement()),
+                List.of(values.finish()));
+    }
+
+    /// A reader at the row with a key; null if there is none.
+    static @Nullable SegmentRows find(IndexReader index, Table table, String key)
+            throws IOException {
+        Term id = id(table.name(), key);
+        for (LeafReaderContext leaf : index.leaves()) {
+            PostingsEnum documents = leaf.reader().postings(id, PostingsEnum.NONE);
+            Bits live = leaf.reader().getLiveDocs();
+            while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                if (live == null || live.get(documents.docID())) {
+                    SegmentRows row = new SegmentRows(leaf.reader(), table);
+                    row.moveTo(documents.docID());
+                    return row;
+                }
+            }
+        }
+        return null;
     }
 
     static void remove(VShardId vshard, IndexWriter writer) throws IOException {

@@ -3,6 +3,7 @@ package dev.quorate.tables.store;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
@@ -11,9 +12,11 @@ import dev.quorate.types.BytesReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
@@ -108,6 +111,14 @@ final class SegmentRows implements Indexed.Documents {
         return known;
     }
 
+    Row asWritten() {
+        try {
+            return new Row(declaration().columns(), Values.decode(copyOf(encoded())));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     static Bytes copyOf(BytesRef bytes) {
         return Bytes.wrap(
                 Arrays.copyOfRange(bytes.bytes, bytes.offset, bytes.offset + bytes.length));
@@ -124,6 +135,9 @@ final class SegmentRows implements Indexed.Documents {
 
     private Reader open(Column column) throws IOException {
         String field = LuceneFields.name(table, column);
+        if (column.type() == ValueType.DECIMAL) {
+            return decimals(column);
+        }
         if (RowDocuments.isNumber(column)) {
             return new Numbers(column, DocValues.getNumeric(segment, field));
         }
@@ -138,6 +152,35 @@ final class SegmentRows implements Indexed.Documents {
                     ? null
                     : Values.readAt(ByteBuffer.wrap(row.bytes, row.offset, row.length), position);
         };
+    }
+
+    /// Each scale that a decimal column was written with has a field of its own.
+    private Reader decimals(Column column) throws IOException {
+        Numbers usual =
+                new Numbers(
+                        column, DocValues.getNumeric(segment, LuceneFields.name(table, column)));
+        return () -> usual.exists() ? usual.value() : rescaled(column);
+    }
+
+    private @Nullable BigDecimal rescaled(Column column) throws IOException {
+        List<Column> written = declaration().columns();
+        for (int i = 0; i < written.size(); i++) {
+            if (written.get(i).size() != column.size()
+                    && written.get(i).name().equals(column.name())) {
+                BytesRef row = encoded();
+                if (Values.readAt(ByteBuffer.wrap(row.bytes, row.offset, row.length), i)
+                        instanceof BigDecimal number) {
+                    if (number.stripTrailingZeros().scale() > column.size()) {
+                        throw TableEvolution.mismatch(
+                                declaration(),
+                                table,
+                                "a value has more digits than " + column.describe());
+                    }
+                    return number.setScale(column.size(), RoundingMode.UNNECESSARY);
+                }
+            }
+        }
+        return null;
     }
 
     private interface Reader {

@@ -6,6 +6,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +27,18 @@ sealed interface TableChange {
     /// Removes the rows that are below such a bound.
     record Purge(Floor below) implements TableChange {}
 
+    /// Stores the declaration of a table.
+    record Declare(VShardSet vshards, Declaration declaration) implements TableChange {}
+
+    /// Changes nothing, but its command is applied only if the stored declaration admits this one.
+    record Expect(Table table) implements TableChange {}
+
+    /// Like a [Put], but replaced rows keep their columns that this table lacks.
+    record Merge(Table table, List<Bytes> rows) implements TableChange {}
+
+    /// Removes the rows and the bound of a dropped table.
+    record Clear(VShardId vshard, String table) implements TableChange {}
+
     static Bytes encode(List<? extends TableChange> changes) {
         BytesWriter out = new BytesWriter();
         changes.forEach(change -> change.writeTo(out));
@@ -39,6 +52,11 @@ sealed interface TableChange {
                     Formats.writeAll(out.u8(1).text(table), keys, out::text);
             case Floor floor -> write(out.u8(2), floor);
             case Purge(Floor floor) -> write(out.u8(3), floor);
+            case Declare(VShardSet vshards, Declaration declaration) ->
+                    declaration.writeTo(out.u8(4).bytes(vshards.bits()));
+            case Expect(Table table) -> table.writeTo(out.u8(5));
+            case Merge(Table table, List<Bytes> rows) -> table.writeTo(out.u8(6)).list(rows);
+            case Clear(VShardId vshard, String table) -> out.u8(7).i32(vshard.value()).text(table);
         };
     }
 
@@ -51,14 +69,23 @@ sealed interface TableChange {
 
     /// Reads all remaining changes.
     static List<TableChange> readAll(BytesReader in) {
+        return readAll(in, 8);
+    }
+
+    /// The same, if only the first kinds are allowed.
+    static List<TableChange> readAll(BytesReader in, int kinds) {
         List<TableChange> changes = new ArrayList<>();
         while (in.hasMore()) {
             changes.add(
-                    switch (in.below(4)) {
+                    switch (in.below(kinds)) {
                         case 0 -> new Put(Table.read(in), in.list());
                         case 1 -> new Delete(in.text(), Formats.readAll(in, BytesReader::text));
                         case 2 -> readFloor(in);
-                        default -> new Purge(readFloor(in));
+                        case 3 -> new Purge(readFloor(in));
+                        case 4 -> new Declare(new VShardSet(in.bytes()), Declaration.read(in));
+                        case 5 -> new Expect(Table.read(in));
+                        case 6 -> new Merge(Table.read(in), in.list());
+                        default -> new Clear(new VShardId(in.i32()), in.text());
                     });
         }
         return changes;

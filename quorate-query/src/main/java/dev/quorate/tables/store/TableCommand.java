@@ -1,5 +1,6 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.service.ServiceAnswer;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Table;
@@ -8,23 +9,45 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Changes of one vShard, which are applied together or not at all.
-record TableCommand(VShardId vshard, List<TableChange> changes) {
+///
+/// @param version the cluster version whose rules apply; from 5 on, tables must be declared
+record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
+    /// The result if the vShard's declaration does not admit the command. The client then declares
+    /// its table, and repeats the command.
+    static final Bytes UNDECLARED =
+            new ServiceAnswer.Refused("the table's declaration is changing; write again").encode();
+
     /// The first byte; no command of a service has it.
-    private static final int FORMAT = 0x54;
+    private static final int FORMAT_V4 = 0x54;
+
+    private static final int FORMAT_V5 = 0x58;
+    private static final int KINDS_V4 = 4;
+    private static final int KINDS_V5 = 6;
+
+    static int versionOf(Bytes command) {
+        return command.at(0) == FORMAT_V4 ? ClusterVersion.V4 : ClusterVersion.V5;
+    }
 
     static boolean isOne(Bytes command) {
-        return command.length() > Integer.BYTES && command.at(0) == FORMAT;
+        return command.length() > Integer.BYTES
+                && (command.at(0) == FORMAT_V4 || command.at(0) == FORMAT_V5);
     }
 
     Bytes encode() {
-        BytesWriter out = new BytesWriter().u8(FORMAT).i32(vshard.value());
+        BytesWriter out =
+                new BytesWriter()
+                        .u8(version < ClusterVersion.V5 ? FORMAT_V4 : FORMAT_V5)
+                        .i32(vshard.value());
         changes.forEach(change -> change.writeTo(out));
         return out.finish();
     }
@@ -43,9 +66,45 @@ record TableCommand(VShardId vshard, List<TableChange> changes) {
     static TableCommand decode(Bytes command, Floors floors) {
         BytesReader in = new BytesReader(command);
         in.u8();
-        TableCommand decoded = new TableCommand(new VShardId(in.i32()), TableChange.readAll(in));
+        int version = versionOf(command);
+        TableCommand decoded =
+                new TableCommand(
+                        version,
+                        new VShardId(in.i32()),
+                        TableChange.readAll(in, version < ClusterVersion.V5 ? KINDS_V4 : KINDS_V5));
         decoded.changes.forEach(change -> decoded.check(change, floors));
         return decoded;
+    }
+
+    /// What the command changes, given the stored declarations; null if they do not admit it.
+    @Nullable List<TableChange> effects(Declarations declarations) {
+        List<TableChange> effects = new ArrayList<>();
+        for (TableChange change : changes) {
+            if (change instanceof TableChange.Put(Table table, List<Bytes> rows)) {
+                Declaration stored = declarations.of(vshard, table.name());
+                boolean isChecked = version >= ClusterVersion.V5 || stored.revision() > 0;
+                if (isChecked && !stored.admits(table)) {
+                    return null;
+                }
+                boolean lacksColumns = table.columns().size() < stored.table().columns().size();
+                effects.add(lacksColumns ? new TableChange.Merge(table, rows) : change);
+            } else if (change instanceof TableChange.Expect(Table table)) {
+                if (!declarations.of(vshard, table.name()).admits(table)) {
+                    return null;
+                }
+            } else if (change instanceof TableChange.Declare(VShardSet _, Declaration next)) {
+                Declaration stored = declarations.of(vshard, next.table().name());
+                if (next.revision() > stored.revision()) {
+                    if (next.droppedAt() > stored.droppedAt()) {
+                        effects.add(new TableChange.Clear(vshard, next.table().name()));
+                    }
+                    effects.add(change);
+                }
+            } else {
+                effects.add(change);
+            }
+        }
+        return effects;
     }
 
     private void check(TableChange change, Floors floors) {
@@ -64,6 +123,16 @@ record TableCommand(VShardId vshard, List<TableChange> changes) {
                 requireHere(floor.vshard());
             }
             case TableChange.Purge(TableChange.Floor below) -> check(below, floors);
+            case TableChange.Declare(VShardSet vshards, Declaration declaration) -> {
+                if (changes.size() > 1 || !vshards.toList().equals(List.of(vshard))) {
+                    throw new MalformedBytes("a declaration needs a command of its own vShard");
+                }
+                Table.requireName(declaration.table().name());
+                if (declaration.exists()) {
+                    declaration.table().requireStorable();
+                }
+            }
+            case TableChange.Expect _, TableChange.Merge _, TableChange.Clear _ -> {}
         }
     }
 

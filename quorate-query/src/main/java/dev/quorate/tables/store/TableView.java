@@ -4,24 +4,28 @@ import dev.quorate.api.DelayedView;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Indexed;
+import dev.quorate.tables.Row;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
+import dev.quorate.types.BytesReader;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.PostingsEnum;
-import org.apache.lucene.index.Term;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.Bits;
+import org.apache.lucene.index.SortedDocValues;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +36,15 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     private final CompletableFuture<DirectoryReader> reader;
     private final DocumentSets sets;
+    private final Declarations declarations;
     private final AtomicInteger users = new AtomicInteger(1);
 
     /// @param reader the view takes over one reference of it
-    TableView(CompletableFuture<DirectoryReader> reader, DocumentSets sets) {
+    TableView(
+            CompletableFuture<DirectoryReader> reader,
+            DocumentSets sets,
+            Declarations declarations) {
+        this.declarations = declarations;
         this.reader = reader;
         this.sets = sets;
     }
@@ -67,7 +76,77 @@ final class TableView implements Scannable, Indexed, DelayedView {
     @Override
     public FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)
             throws IOException {
-        return sets.of(segment.reader(), table.name(), vshards);
+        DocumentSets.Found found = sets.of(segment.reader(), table.name(), vshards);
+        // rows from before cluster version 5 have only their own declaration
+        found.written().forEach(written -> TableEvolution.requireColumns(written, table));
+        return found.documents();
+    }
+
+    Declarations declarations() {
+        return declarations;
+    }
+
+    private void requireDeclared(Table table, VShardSet vshards) {
+        for (TableChange.Declare known : declarations.within(vshards, table.name())) {
+            Declaration stored = known.declaration();
+            TableEvolution.requireColumns(stored.table(), table);
+            if (stored.exists() && !table.placement().isEmpty()) {
+                TableEvolution.requirePlacement(stored.table(), table);
+            }
+        }
+    }
+
+    @Override
+    public void requireReadable(Table table, VShardSet vshards) throws IOException {
+        requireDeclared(table, vshards);
+        for (LeafReaderContext segment : reader().leaves()) {
+            var _ = documents(segment, table, vshards);
+        }
+    }
+
+    @Override
+    public boolean isPlaced(Table table, VShardSet vshards) {
+        return declarations.within(vshards, table.name()).stream()
+                .map(TableChange.Declare::declaration)
+                .anyMatch(stored ->
+                        stored.status() == Declaration.Status.PLACED
+                                && stored.table().placement().equals(table.placement()));
+    }
+
+    /// The declarations that the rows in some vShards were written with.
+    ///
+    /// @param name of their table; empty for all tables
+    List<Table> written(String name, VShardSet vshards) {
+        Set<Table> written = new LinkedHashSet<>();
+        try {
+            for (LeafReaderContext leaf : reader().leaves()) {
+                SortedDocValues tables = DocValues.getSorted(leaf.reader(), RowDocuments.TABLE);
+                for (int i = 0; i < tables.getValueCount(); i++) {
+                    Table table =
+                            Table.read(new BytesReader(SegmentRows.copyOf(tables.lookupOrd(i))));
+                    if ((name.isEmpty() || name.equals(table.name())) && !written.contains(table)) {
+                        written.addAll(sets.of(leaf.reader(), table.name(), vshards).written());
+                    }
+                }
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return List.copyOf(written);
+    }
+
+    /// The rows of a table, each with the columns that it was written with.
+    Iterator<Row> storedRows(String table, VShardSet vshards, Budget budget) {
+        Scanning rows =
+                new Scanning(
+                        reader().leaves().iterator(),
+                        new Table(table, List.of(), ""),
+                        vshards,
+                        budget);
+        return Stream.generate(rows::next)
+                .takeWhile(hasRow -> hasRow)
+                .map(_ -> rows.row().asWritten())
+                .iterator();
     }
 
     @Override
@@ -77,20 +156,14 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     /// The values of the row with a key; null if there is none.
     @Nullable Tuple find(Table table, String key) {
-        Term id = RowDocuments.id(table.name(), key);
+        requireDeclared(table, VShardSet.of(List.of(Table.vshardOf(key))));
         try {
-            for (LeafReaderContext leaf : reader().leaves()) {
-                PostingsEnum documents = leaf.reader().postings(id, PostingsEnum.NONE);
-                Bits live = leaf.reader().getLiveDocs();
-                while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                    if (live == null || live.get(documents.docID())) {
-                        Documents row = rows(leaf, table);
-                        row.moveTo(documents.docID());
-                        return Tuple.copyOf(row, table.columns().size());
-                    }
-                }
+            SegmentRows row = RowDocuments.find(reader(), table, key);
+            if (row == null) {
+                return null;
             }
-            return null;
+            TableEvolution.requireColumns(row.declaration(), table);
+            return Tuple.copyOf(row, table.columns().size());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -98,6 +171,7 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     @Override
     public Cursor scan(Table table, VShardSet vshards, Budget budget) {
+        requireDeclared(table, vshards);
         return new Scanning(reader().leaves().iterator(), table, vshards, budget);
     }
 

@@ -12,7 +12,6 @@ import dev.quorate.tables.graph.Graph;
 import dev.quorate.tables.relation.RelationFunctions;
 import dev.quorate.tables.search.SearchFunctions;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.util.IOUtils;
 
 /// The state machines of a node that stores tables, one Lucene index for each group, and hosts
@@ -62,7 +62,10 @@ public final class Tables implements StateMachineFactory, QueryProvider, Service
         GroupFiles files = filesOf(group);
         files.requireRoom();
         try {
-            GroupIndex index = new GroupIndex(files.path(), threads);
+            GroupIndex index =
+                    new GroupIndex(
+                            new VerifiedDirectory(FSDirectory.open(files.path()), files.path()),
+                            threads);
             try {
                 // the entries of both directories must be durable before a commit in them is
                 IOUtils.fsync(directory, /* isDir= */ true);
@@ -75,13 +78,16 @@ public final class Tables implements StateMachineFactory, QueryProvider, Service
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(
-                    "the index in " + files.path() + " cannot be opened", failure);
+                    "the index in " + files.path() + " cannot be opened: " + failure.getMessage(),
+                    failure);
         }
     }
 
     @Override
     public int versionOf(Bytes command) {
-        return TableCommand.isOne(command) ? ClusterVersion.V4 : services.versionOf(command);
+        return TableCommand.isOne(command)
+                ? TableCommand.versionOf(command)
+                : services.versionOf(command);
     }
 
     @Override
@@ -123,6 +129,6 @@ public final class Tables implements StateMachineFactory, QueryProvider, Service
 
     @Override
     public List<QueryFunction<?, ?>> functions() {
-        return Stream.concat(FAMILIES.stream(), Stream.of(TableClient.GET)).toList();
+        return Stream.concat(FAMILIES.stream(), TableFunctions.ALL.stream()).toList();
     }
 }

@@ -56,7 +56,7 @@ final class TablesCopy implements ShardedStateMachine.Copy {
         List<TableChange> changes = new ArrayList<>();
         if (walk == null) {
             walk = start.rowsOf(vshard);
-            changes.addAll(start.floorsOf(vshard));
+            changes.addAll(start.rulesOf(vshard));
         }
         changes.addAll(RowWalk.puts(walk.next(bytesMax)));
         for (long bytes = changes.isEmpty() ? 0 : bytesMax;

@@ -7,6 +7,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.api.Viewable;
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -14,6 +15,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import org.apache.lucene.index.IndexWriter;
 
 /// The state machine of one group: its rows, and the machine of its services, which also holds the
 /// kept results and the locks. No result depends on the index, so `apply` only validates and
@@ -38,6 +39,7 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
     private final TransactionalStateMachine services;
     private final GroupFiles files;
     private final Floors floors = new Floors();
+    private final Declarations declarations = new Declarations();
     private final List<TablesCopy> copies = new ArrayList<>();
 
     // the changes of the present call of apply
@@ -63,7 +65,10 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
     private void load(Bytes ofServices, Bytes bounds) {
         services.restore(appliedIndex, new ByteArrayInputStream(ofServices.toByteArray())::read);
         floors.clear();
-        floors.apply(TableChange.readAll(new BytesReader(bounds)));
+        declarations.remove(VShardSet.ALL);
+        List<TableChange> rules = TableChange.readAll(new BytesReader(bounds));
+        floors.apply(rules);
+        declarations.apply(rules);
     }
 
     @Override
@@ -92,6 +97,11 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
                     });
         }
         return results;
+    }
+
+    @Override
+    public String damage() {
+        return index.files().damage();
     }
 
     private void requireWorking() {
@@ -154,21 +164,29 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
         } catch (IllegalArgumentException invalid) {
             return new ServiceAnswer.Refused(String.valueOf(invalid.getMessage())).encode();
         }
-        change(command.changes());
+        List<TableChange> effects = command.effects(declarations);
+        if (effects == null) {
+            return TableCommand.UNDECLARED;
+        }
+        change(effects);
         copies.stream()
                 .filter(copy -> copy.vshard.equals(command.vshard()))
-                .forEach(copy -> copy.changed(command.changes(), encoded.length()));
+                .forEach(copy -> copy.changed(effects, encoded.length()));
         return DONE;
     }
 
     private void change(List<TableChange> changes) {
         floors.apply(changes);
-        changes.forEach(change -> batch.add(writer -> RowDocuments.apply(change, writer)));
+        declarations.apply(changes);
+        if (!changes.isEmpty()) {
+            batch.add(index.applying(changes));
+        }
     }
 
     private Bytes remove(VShardId vshard) {
         floors.remove(vshard);
-        batch.add(writer -> RowDocuments.remove(vshard, writer));
+        declarations.remove(VShardSet.of(List.of(vshard)));
+        batch.add(index.removing(vshard));
         return services.removing(vshard);
     }
 
@@ -185,11 +203,11 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
 
     @Override
     public TableView view() {
-        return index.view();
+        return index.view(declarations);
     }
 
     private FrozenTables freeze() {
-        return new FrozenTables(index.view(), floors.all());
+        return new FrozenTables(index.view(declarations), floors.all());
     }
 
     // ---- durability ----
@@ -216,7 +234,8 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
         }
         committingIndex = appliedIndex;
         Checkpoint ofServices = services.checkpoint();
-        Bytes bounds = TableChange.encode(floors.all());
+        Bytes bounds =
+                TableChange.encode(FrozenTables.rules(declarations, floors.all(), VShardSet.ALL));
         index.commit(
                 appliedIndex,
                 () -> {
@@ -245,18 +264,12 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
         FrozenTables.readFormat(in);
         Bytes ofServices = FrozenTables.readPart(in);
         Bytes bounds = FrozenTables.readPart(in);
-        index.change(0, IndexWriter::deleteAll);
+        index.change(0, index.clearing());
         for (Bytes page = FrozenTables.readPart(in);
                 !page.isEmpty();
                 page = FrozenTables.readPart(in)) {
             List<TableChange> changes = TableChange.readAll(new BytesReader(page));
-            index.change(
-                    page.length(),
-                    writer -> {
-                        for (TableChange change : changes) {
-                            RowDocuments.apply(change, writer);
-                        }
-                    });
+            index.change(page.length(), index.applying(changes));
         }
         // the reader checks the snapshot's hash at its end
         if (in.read(new byte[1], 0, 1) >= 0) {
@@ -327,13 +340,15 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
 
     @Override
     public List<String> backupFormats() {
-        return services.backupFormats().stream().map(format -> "tables with " + format).toList();
+        return services.backupFormats().stream()
+                .map(format -> BackupManifest.TABLES + format)
+                .toList();
     }
 
     @Override
     public StateScan scan() {
         StateScan ofServices = Objects.requireNonNull(services.scan());
-        return freeze().scan(ofServices);
+        return freeze().scan(ofServices, index.files().scrub());
     }
 
     /// Leaves out the text of a refusal.

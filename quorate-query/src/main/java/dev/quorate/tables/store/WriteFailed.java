@@ -31,7 +31,7 @@ public final class WriteFailed extends RuntimeException {
         List<String> tags =
                 parts.stream()
                         .flatMap(part -> part.keys().stream())
-                        .map(TableClient::tagOf)
+                        .map(TableWrite::tagOf)
                         .distinct()
                         .limit(5)
                         .toList();

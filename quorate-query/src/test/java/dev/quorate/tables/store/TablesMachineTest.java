@@ -19,6 +19,7 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.search.Geofences;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -57,7 +58,7 @@ class TablesMachineTest {
     }
 
     private static Bytes command(String key, TableChange change) {
-        return new TableCommand(Table.vshardOf(key), List.of(change)).encode();
+        return new TableCommand(ClusterVersion.V4, Table.vshardOf(key), List.of(change)).encode();
     }
 
     private static Bytes put(String key, long number) {
@@ -160,6 +161,57 @@ class TablesMachineTest {
 
         assertThat(apply(source, source.removing(MOVING))).isEqualTo(Bytes.EMPTY);
         assertThat(rows(source)).isEqualTo(rows(open()));
+    }
+
+    private static Bytes declare(Declaration declaration) {
+        return new TableCommand(
+                        ClusterVersion.V5,
+                        MOVING,
+                        List.of(
+                                new TableChange.Declare(
+                                        VShardSet.of(List.of(MOVING)), declaration)))
+                .encode();
+    }
+
+    @Test
+    void theFirstProposalOfARevisionWinsAndAMoveCopiesDropsAndMerges() {
+        TablesMachine source = open();
+        TablesMachine target = open();
+        Declaration dropped = Declaration.none("t").dropped();
+        apply(source, put("{m}old", 1));
+        try (ShardedStateMachine.Copy copy = source.copy(MOVING)) {
+            apply(source, declare(dropped));
+            assertThat(apply(source, put("{m}late", 1))).isEqualTo(TableCommand.UNDECLARED);
+            apply(source, declare(dropped.next(Declaration.Status.PLACED, TABLE)));
+            apply(
+                    source,
+                    declare(
+                            dropped.next(
+                                    Declaration.Status.PLACED, Table.of("t", Column.real("n")))));
+            apply(source, put("{m}new", 2));
+            apply(
+                    source,
+                    command(
+                            "{m}",
+                            new TableChange.Put(
+                                    Table.of("t", Column.integer("n")),
+                                    List.of(Tuple.of("{m}new", 3L).encode()))));
+            for (boolean isLast = false; !isLast; ) {
+                ShardedStateMachine.Piece piece = copy.next(150);
+                apply(target, target.loading(piece.content(), List.of()));
+                isLast = piece.isLast();
+            }
+        }
+        TablesMachine restored = open();
+        restored.restore(
+                index,
+                new ByteArrayInputStream(FrozenTables.written(target.checkpoint()).toByteArray())
+                        ::read);
+        assertThat(rows(restored)).isEqualTo(rows(source));
+        try (TableView view = restored.view()) {
+            assertThat(view.find(TABLE, "{m}old")).isNull();
+            assertThat(view.find(TABLE, "{m}new")).isEqualTo(Tuple.of("{m}new", 3L, "word 2"));
+        }
     }
 
     @Test

@@ -1,0 +1,62 @@
+package dev.quorate.tables.store;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.Session;
+import dev.quorate.query.GatherOperation;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// What the clients of tables need of a node; the simulator has its own implementation.
+interface TablePort {
+    /// The time limit of one command or read of declarations.
+    Duration DEADLINE = Duration.ofSeconds(30);
+
+    /// The cluster version.
+    int version();
+
+    Scheduler scheduler();
+
+    /// The vShards that may have rows.
+    VShardSet vshards();
+
+    CompletableFuture<Outcome> submit(VShardId vshard, Bytes command);
+
+    /// Reads all of [#vshards] linearizably, or throws a [dev.quorate.node.RejectedException].
+    <Q, P> P gather(GatherOperation<TableView, Q, P> operation, Q request, Duration deadline);
+
+    static TablePort of(Quorate node) {
+        Session session = node.shards().session();
+        return new TablePort() {
+            @Override
+            public int version() {
+                return node.version();
+            }
+
+            @Override
+            public Scheduler scheduler() {
+                return node.scheduler();
+            }
+
+            @Override
+            public VShardSet vshards() {
+                return VShardSet.ALL;
+            }
+
+            @Override
+            public CompletableFuture<Outcome> submit(VShardId vshard, Bytes command) {
+                return session.submit(vshard, command, DEADLINE);
+            }
+
+            @Override
+            public <Q, P> P gather(
+                    GatherOperation<TableView, Q, P> operation, Q request, Duration deadline) {
+                return node.queries().within(deadline).gather(operation, request);
+            }
+        };
+    }
+}

@@ -1,0 +1,67 @@
+package dev.quorate.tables.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.Report;
+import dev.quorate.sim.SimCluster;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// System properties: `tables.seeds` (their number) and `sim.base` (the first one).
+class TablesScenarioTest {
+    private final Set<String> reached = new TreeSet<>();
+    private final ApplicationScenario scenario =
+            new ApplicationScenario() {
+                @Override
+                public String label() {
+                    return "tables";
+                }
+
+                @Override
+                public void play(SimCluster cluster) {
+                    new RacingPrograms(cluster, reached).play();
+                }
+            };
+
+    private Report run(long seed) {
+        try {
+            return scenario.run(seed);
+        } catch (RuntimeException | AssertionError failure) {
+            throw new AssertionError("replay with -Dtables.seeds=1 -Dsim.base=" + seed, failure);
+        }
+    }
+
+    @Test
+    void aSeedGivesTheSameRunEachTime() {
+        Report first = run(1);
+        assertThat(run(1)).isEqualTo(first);
+    }
+
+    @Test
+    @Tag("full")
+    void theScenarioReachesEverySituation() {
+        Set<String> all =
+                Set.of(
+                        "older program",
+                        "snapshot",
+                        "drop",
+                        "row of dropped",
+                        "row of old1",
+                        "MISPLACED");
+        for (long seed = 1; seed <= 50 && !reached.containsAll(all); seed++) {
+            var _ = run(seed);
+        }
+        assertThat(reached).containsAll(all);
+    }
+
+    @Test
+    void racingProgramsLoseNoRowOrColumn() {
+        long first = Long.getLong("sim.base", 2);
+        for (long seed = first; seed < first + Long.getLong("tables.seeds", 4); seed++) {
+            var _ = run(seed);
+        }
+    }
+}

@@ -7,7 +7,8 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -61,7 +62,7 @@ final class CsvRecords {
                                             + " fields, but the header has "
                                             + header.width());
                         }
-                        Map<String, String> fields = new HashMap<>();
+                        Map<String, String> fields = new LinkedHashMap<>();
                         columns.forEach(
                                 name -> fields.put(name, row.values().get(names.indexOf(name))));
                         rows.add(convert.apply(new FileRecord(file.path(), row.line(), fields)));
@@ -72,6 +73,28 @@ final class CsvRecords {
             throw new BadDataFile(file.path(), header.line(), "no rows follow the header");
         }
         return rows;
+    }
+
+    /// The names in the first row, by the separator that gives the most.
+    static List<String> firstRow(DecodedFile file) {
+        List<Cells> candidates = new ArrayList<>();
+        for (char separator : SEPARATORS) {
+            try {
+                scan(
+                        file,
+                        separator,
+                        row -> {
+                            candidates.add(row);
+                            return false;
+                        });
+            } catch (BadDataFile _) {
+                // a wrong separator can fail at quotes
+            }
+        }
+        return candidates.stream()
+                .max(Comparator.comparingInt(Cells::width))
+                .map(row -> row.names().subList(0, row.width()))
+                .orElseThrow(() -> new BadDataFile(file.path(), 1, "the file has no header"));
     }
 
     private static Cells header(DecodedFile file, List<String> columns) {

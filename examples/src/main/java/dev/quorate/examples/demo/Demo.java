@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -17,10 +18,10 @@ public final class Demo {
     private static final int FAILED = 1;
     private static final int USAGE = 64;
     private static final int BAD_DATA = 65;
-    private static final List<String> OPTIONS = List.of("--data", "--seed", "--logs");
+    private static final List<String> OPTIONS = List.of("--data", "--table", "--seed", "--logs");
     private static final String HELP =
             """
-            Usage: quorate demo [--data DIR | --seed NUMBER] [--logs DIR]
+            Usage: quorate demo [--data DIR | --table FILE | --seed NUMBER] [--logs DIR]
 
             Starts three nodes on this machine and asks one question per family of queries.
             Repeats them during a split and after kill -9, and checks every answer against
@@ -32,7 +33,9 @@ public final class Demo {
                                flights-airport.csv  origin, destination
                                flights-20k.json     objects with date, delay, origin
                                annual-precip.json   width, height, values
-              --seed NUMBER  without --data: the seed of the generated data (default 1)
+              --table FILE   instead, load any CSV file with a header, or JSON objects, as one
+                             table, and summarize each column; empty values are null
+              --seed NUMBER  the seed of the generated data (default 1)
               --logs DIR     keep the logs of the nodes in DIR
               -h, --help     show this text
 
@@ -57,7 +60,10 @@ public final class Demo {
         try {
             Map<String, String> options = parse(args);
             String logs = options.get("--logs");
-            return show(dataOf(options), logs == null ? null : Path.of(logs));
+            String table = options.get("--table");
+            return show(
+                    table == null ? DemoContent.of(dataOf(options)) : OwnTable.read(Path.of(table)),
+                    logs == null ? null : Path.of(logs));
         } catch (BadDataFile bad) {
             return fail(BAD_DATA, bad.getMessage());
         } catch (InvalidPathException bad) {
@@ -80,8 +86,8 @@ public final class Demo {
                 throw new IllegalArgumentException(parts[0] + " needs exactly one value");
             }
         }
-        if (options.containsKey("--data") && options.containsKey("--seed")) {
-            throw new IllegalArgumentException("--data and --seed exclude each other");
+        if (Stream.of("--data", "--table", "--seed").filter(options::containsKey).count() > 1) {
+            throw new IllegalArgumentException("--table, --data and --seed exclude each other");
         }
         return options;
     }
@@ -100,16 +106,9 @@ public final class Demo {
         }
     }
 
-    private int show(DemoData data, @Nullable Path logs) {
+    private int show(DemoContent data, @Nullable Path logs) {
         long startNanos = System.nanoTime();
-        System.out.printf(
-                Locale.ROOT,
-                "Data %s:%n  %,d airports, %,d routes, %,d flights, %,d cells of rainfall%n",
-                data.source(),
-                data.airports().size(),
-                data.routes().size(),
-                data.flights().size(),
-                data.rainfall().values().size());
+        System.out.println(data.summary());
         System.out.printf(
                 Locale.ROOT,
                 "Starting %d processes on loopback, with %d groups%n",

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The rows of the demo, in memory.
+/// The rows of the demo, in memory. A missing number is NaN.
 ///
 /// @param source where they come from, for the output
 record DemoData(
@@ -17,12 +17,20 @@ record DemoData(
         Rainfall rainfall) {
     static final int HOURS = 24;
 
-    record Airport(String code, String name, String state, double longitude, double latitude) {}
+    record Airport(String code, String name, String state, double longitude, double latitude) {
+        boolean hasPosition() {
+            return !Double.isNaN(longitude + latitude);
+        }
+    }
 
     record Route(String origin, String destination) {}
 
     /// A departure, with its delay in minutes.
     record Flight(String origin, LocalDateTime departure, double delay) {
+        boolean hasDelay() {
+            return !Double.isNaN(delay);
+        }
+
         long epochMillis() {
             return departure.toInstant(ZoneOffset.UTC).toEpochMilli();
         }

@@ -73,22 +73,27 @@ final class DemoFiles {
 
     static List<Airport> airports(Path file) {
         Map<String, Integer> lines = new HashMap<>();
-        return CsvRecords.read(
-                DecodedFile.read(file),
-                List.of("iata", "name", "state", "latitude", "longitude"),
-                row -> {
-                    String code = row.code("iata");
-                    Integer earlier = lines.put(code, row.line());
-                    if (earlier != null) {
-                        throw row.error("airport " + code + " is also in line " + earlier);
-                    }
-                    return new Airport(
-                            code,
-                            row.optional("name"),
-                            row.optional("state"),
-                            row.degrees("longitude", 180),
-                            row.degrees("latitude", 90));
-                });
+        List<Airport> airports =
+                CsvRecords.read(
+                        DecodedFile.read(file),
+                        List.of("iata", "name", "state", "latitude", "longitude"),
+                        row -> {
+                            String code = row.code("iata");
+                            Integer earlier = lines.put(code, row.line());
+                            if (earlier != null) {
+                                throw row.error("airport " + code + " is also in line " + earlier);
+                            }
+                            return new Airport(
+                                    code,
+                                    row.optional("name"),
+                                    row.optional("state"),
+                                    row.degrees("longitude", 180),
+                                    row.degrees("latitude", 90));
+                        });
+        if (airports.stream().noneMatch(Airport::hasPosition)) {
+            throw new BadDataFile(file, 1, "no airport has a latitude and a longitude");
+        }
+        return airports;
     }
 
     static List<Route> routes(Path file) {
@@ -99,10 +104,19 @@ final class DemoFiles {
     }
 
     static List<Flight> flights(Path file) {
-        return JsonRecords.read(
-                DecodedFile.read(file),
-                row -> new Flight(row.code("origin"), row.time("date"), row.number("delay")),
-                (_, _) -> {});
+        List<Flight> flights =
+                JsonRecords.read(
+                        DecodedFile.read(file),
+                        row ->
+                                new Flight(
+                                        row.code("origin"),
+                                        row.time("date"),
+                                        row.measurement("delay")),
+                        (_, _) -> {});
+        if (flights.stream().noneMatch(Flight::hasDelay)) {
+            throw new BadDataFile(file, 1, "delay is missing in every object");
+        }
+        return flights;
     }
 
     static Rainfall rainfall(Path file) {
@@ -113,7 +127,7 @@ final class DemoFiles {
                         grid -> grid,
                         (name, element) -> {
                             if (name.equals("values")) {
-                                values.add(element.number(name));
+                                values.add(element.measurement(name));
                             }
                         });
         FileRecord grid = grids.getLast();

@@ -30,13 +30,14 @@ import dev.quorate.tables.search.Text;
 import dev.quorate.tables.search.Vectors;
 import dev.quorate.tables.series.TimeSeries;
 import dev.quorate.types.VShardId;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +51,6 @@ import java.util.function.Function;
 final class DemoQuestions {
     private static final int TOP = 5;
     private static final int RADIUS_METRES = 100_000;
-    private static final Duration WEEK = Duration.ofDays(7);
 
     /// A question.
     ///
@@ -76,7 +76,7 @@ final class DemoQuestions {
         Map<String, Double> departures = local.departuresByAirport();
         busiest =
                 Collections.max(
-                        data.airports(),
+                        data.airports().stream().filter(Airport::hasPosition).toList(),
                         Comparator.comparingDouble(
                                 one -> departures.getOrDefault(one.code(), 0.0)));
     }
@@ -189,21 +189,22 @@ final class DemoQuestions {
     }
 
     private Question series() {
-        var expected = local.delays(WEEK.toMillis()).entrySet().stream().limit(TOP).toList();
+        var expected = local.delays().entrySet().stream().limit(TOP).toList();
         return new Question(
                 "Time series: approximate quantiles of delays in the first weeks",
                 String.format(
                         Locale.ROOT,
                         """
                         TimeSeries.buckets(DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE),
-                            Duration.ofDays(7), count(), quantiles(VALUE, 200)).limit(%d).list(all)\
+                            WEEKS, UTC, count(), quantiles(VALUE, 200)).limit(%d).list(all)\
                         """,
                         TOP),
                 all -> {
                     List<Row> weeks =
                             TimeSeries.buckets(
                                             DELAYS.points(all, Long.MIN_VALUE, Long.MAX_VALUE),
-                                            WEEK,
+                                            ChronoUnit.WEEKS,
+                                            ZoneOffset.UTC,
                                             count(),
                                             quantiles(VALUE, 200))
                                     .limit(TOP)
@@ -274,8 +275,9 @@ final class DemoQuestions {
         long width = data.rainfall().width();
         long[] from = {height * 2 / 9, width * 2 / 13};
         long[] to = {height * 3 / 5, width * 9 / 16};
-        long cells = (to[0] - from[0] + 1) * (to[1] - from[1] + 1);
-        double expected = local.rainfall(from, to);
+        DoubleSummaryStatistics region = local.rainfall(from, to);
+        long cells = region.getCount();
+        double expected = region.getSum();
         return new Question(
                 "Array: rainfall in a region of the grid",
                 String.format(
@@ -294,7 +296,7 @@ final class DemoQuestions {
                             RAINFALL.slice(from, to)
                                     .aggregate(count(), sum(column("value")))
                                     .single(all);
-                    double rain = total.getDouble("sum");
+                    double rain = total.get("sum") == null ? 0 : total.getDouble("sum");
                     AnswerCheck.equal("the number of cells", total.getLong("count"), cells);
                     AnswerCheck.close("the sum", rain, expected, 1e-9 * (1 + Math.abs(expected)));
                     return List.of(

@@ -5,6 +5,8 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.Receipt;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.store.TableClient;
 import dev.quorate.types.GroupId;
@@ -12,6 +14,7 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -22,23 +25,23 @@ final class DemoScript {
 
     private final DemoCluster cluster;
     private final Quorate node;
-    private final DemoData data;
+    private final DemoContent data;
     private final List<Question> questions;
 
-    DemoScript(DemoCluster cluster, Quorate node, DemoData data) {
+    DemoScript(DemoCluster cluster, Quorate node, DemoContent data) {
         this.cluster = cluster;
         this.node = node;
         this.data = data;
-        questions = new DemoQuestions(data).all();
+        questions = data.questions();
     }
 
     void run() {
         if (!node.awaitReady(DEADLINE)) {
             throw new IllegalStateException("node 1 is not ready: " + node.lifecycle().describe());
         }
-        DemoTables.load(new TableClient(node), data);
+        DemoTables.load(new TableClient(node), data.tables());
 
-        heading("1. One question per family, with Queries all = node.queries()");
+        heading("1. The questions, with Queries all = node.queries()");
         for (Question question : questions) {
             System.out.print("\n" + question.title() + "\n" + question.call().indent(2));
             ask(question);
@@ -57,8 +60,13 @@ final class DemoScript {
         repeat();
 
         heading("4. After kill -9 of node 2 (process " + cluster.kill(2) + "): no majority");
-        System.out.println("\n  Relation.of(FLIGHTS).count(all.within(Duration.ofSeconds(2)))");
-        System.out.println("    RejectedException: " + refusal());
+        Map.Entry<Table, List<Row>> table = data.tables().entrySet().iterator().next();
+        System.out.println(
+                "\n  Relation.of("
+                        + table.getKey().name().toUpperCase(Locale.ROOT)
+                        + ").count(all.within(Duration.ofSeconds(2)))");
+        System.out.println(
+                "    RejectedException: " + refusal(table.getKey(), table.getValue().size()));
     }
 
     private static void heading(String text) {
@@ -94,14 +102,12 @@ final class DemoScript {
     }
 
     /// Node 1 can still answer for a moment, while it has the leases of all groups.
-    private String refusal() {
+    private String refusal(Table table, int rows) {
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < DEADLINE.toNanos()) {
             try {
-                long count =
-                        Relation.of(DemoTables.FLIGHTS)
-                                .count(node.queries().within(SHORT_DEADLINE));
-                AnswerCheck.equal("the number of flights", count, data.flights().size());
+                long count = Relation.of(table).count(node.queries().within(SHORT_DEADLINE));
+                AnswerCheck.equal("the number of rows", count, rows);
             } catch (RejectedException rejected) {
                 return String.valueOf(rejected.getMessage());
             }

@@ -43,8 +43,7 @@ final class DemoTables {
 
     private DemoTables() {}
 
-    static void load(TableClient client, DemoData data) {
-        Map<Table, List<Row>> tables = rowsOf(data);
+    static void load(TableClient client, Map<Table, List<Row>> tables) {
         DemoProgress progress =
                 new DemoProgress(
                         "Loading", tables.values().stream().mapToInt(List::size).sum(), "rows");
@@ -62,7 +61,7 @@ final class DemoTables {
         }
     }
 
-    private static Map<Table, List<Row>> rowsOf(DemoData data) {
+    static Map<Table, List<Row>> rowsOf(DemoData data) {
         Map<Table, List<Row>> tables = new LinkedHashMap<>();
         tables.put(
                 AIRPORTS,
@@ -73,7 +72,9 @@ final class DemoTables {
                                         one.code(),
                                         one.name(),
                                         one.state(),
-                                        Shapes.point(one.longitude(), one.latitude())))
+                                        one.hasPosition()
+                                                ? Shapes.point(one.longitude(), one.latitude())
+                                                : null))
                         .toList());
         tables.put(
                 ROUTES,
@@ -102,15 +103,18 @@ final class DemoTables {
         tables.put(
                 DELAYS.table(),
                 data.flights().stream()
+                        .filter(DemoData.Flight::hasDelay)
                         .map(one -> DELAYS.point("departure", one.epochMillis(), one.delay()))
                         .toList());
         List<Double> rain = data.rainfall().values();
         int width = data.rainfall().width();
         tables.put(
                 RAINFALL.table(),
-                numbered(
-                        rain.size(),
-                        i -> RAINFALL.cell(new long[] {i / width, i % width}, rain.get(i))));
+                IntStream.range(0, rain.size())
+                        .filter(i -> !rain.get(i).isNaN())
+                        .mapToObj(
+                                i -> RAINFALL.cell(new long[] {i / width, i % width}, rain.get(i)))
+                        .toList());
         return tables;
     }
 

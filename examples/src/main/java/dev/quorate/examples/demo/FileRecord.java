@@ -59,8 +59,17 @@ record FileRecord(Path file, int line, Map<String, String> fields) {
         return parse(name, text(name), NUMBER_MAX, "a number such as -12.5");
     }
 
-    /// Degrees have no thousands, so a comma can only be a decimal separator.
+    /// A number that may be missing or null; NaN if so.
+    double measurement(String name) {
+        return optional(name).isEmpty() ? Double.NaN : number(name);
+    }
+
+    /// NaN if the field is empty. Degrees have no thousands, so a comma can only be a decimal
+    /// separator.
     double degrees(String name, int limit) {
+        if (optional(name).isEmpty()) {
+            return Double.NaN;
+        }
         return parse(
                 name,
                 text(name).replace(',', '.'),

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -40,7 +40,7 @@ final class JsonRecords {
             DecodedFile file,
             Function<FileRecord, T> convert,
             BiConsumer<String, FileRecord> elements) {
-        try (JsonParser parser = JSON.createParser(file.text())) {
+        try (JsonParser parser = JSON.createParser(file.text().toCharArray())) {
             return new JsonRecords(file, parser, elements).objects(convert);
         } catch (IOException failure) {
             int line =
@@ -69,19 +69,28 @@ final class JsonRecords {
 
     private FileRecord object() throws IOException {
         int line = line();
-        Map<String, String> fields = new HashMap<>();
+        Map<String, String> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = FileRecord.nameOf(parser.currentName());
             if (fields.containsKey(name)) {
                 throw new BadDataFile(file.path(), line(), "the object repeats " + name);
             }
-            if (parser.nextToken() == JsonToken.START_ARRAY) {
+            JsonToken first = parser.nextToken();
+            int start = (int) parser.currentTokenLocation().getCharOffset();
+            if (first == JsonToken.START_ARRAY) {
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
                     elements.accept(
                             name, new FileRecord(file.path(), line(), Map.of(name, value())));
                 }
             }
-            fields.put(name, value());
+            String value = value();
+            fields.put(
+                    name,
+                    first.isStructStart()
+                            ? file.text()
+                                    .substring(
+                                            start, (int) parser.currentLocation().getCharOffset())
+                            : value);
         }
         return new FileRecord(file.path(), line, fields);
     }

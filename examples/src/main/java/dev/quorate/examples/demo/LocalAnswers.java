@@ -10,8 +10,10 @@ import dev.quorate.examples.demo.DemoData.Route;
 import dev.quorate.tables.search.Sphere;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,14 +146,22 @@ record LocalAnswers(DemoData data) {
         return sum;
     }
 
-    /// The delays by the start of their period, in the order of time.
-    Map<Long, List<Double>> delays(long periodMillis) {
+    /// The delays by the Monday of their week, in the order of time.
+    Map<Long, List<Double>> delays() {
         return data.flights().stream()
+                .filter(Flight::hasDelay)
                 .collect(
                         groupingBy(
                                 flight ->
-                                        Math.floorDiv(flight.epochMillis(), periodMillis)
-                                                * periodMillis,
+                                        Duration.ofDays(
+                                                        flight.departure()
+                                                                        .toLocalDate()
+                                                                        .toEpochDay()
+                                                                + 1
+                                                                - flight.departure()
+                                                                        .getDayOfWeek()
+                                                                        .getValue())
+                                                .toMillis(),
                                 TreeMap::new,
                                 mapping(Flight::delay, toList())));
     }
@@ -176,14 +186,20 @@ record LocalAnswers(DemoData data) {
         return distances;
     }
 
-    /// The sum of a box, whose corners are inclusive and given as row and column.
-    double rainfall(long[] from, long[] to) {
-        double sum = 0;
+    /// The cells of a box, whose corners are inclusive and given as row and column.
+    DoubleSummaryStatistics rainfall(long[] from, long[] to) {
+        DoubleSummaryStatistics cells = new DoubleSummaryStatistics();
         for (long row = from[0]; row <= to[0]; row++) {
             for (long column = from[1]; column <= to[1]; column++) {
-                sum += data.rainfall().values().get((int) (row * data.rainfall().width() + column));
+                double value =
+                        data.rainfall()
+                                .values()
+                                .get((int) (row * data.rainfall().width() + column));
+                if (!Double.isNaN(value)) {
+                    cells.accept(value);
+                }
             }
         }
-        return sum;
+        return cells;
     }
 }

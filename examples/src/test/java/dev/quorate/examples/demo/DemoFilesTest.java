@@ -10,6 +10,8 @@ import dev.quorate.examples.demo.DemoData.Airport;
 import dev.quorate.examples.demo.DemoData.Flight;
 import dev.quorate.examples.demo.DemoData.Rainfall;
 import dev.quorate.examples.demo.DemoData.Route;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.Table;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -73,6 +75,43 @@ class DemoFilesTest {
     }
 
     @Test
+    void aMissingNumberAffectsOnlyItsValue(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("airports.csv"), CLEAN + "GVA,Geneva,GE,,\n");
+        Files.writeString(
+                directory.resolve("flights-airport.csv"), "origin,destination\nZRH,GVA\n");
+        Files.writeString(
+                directory.resolve("flights-20k.json"), FLIGHT + FLIGHT.replace("-5", "null"));
+        Files.writeString(
+                directory.resolve("annual-precip.json"),
+                "{\"width\":2,\"height\":1,\"values\":[null,4.5]}");
+        var tables = DemoContent.of(DemoFiles.read(directory, _ -> {})).tables();
+        assertThat(
+                        List.of(
+                                DemoTables.AIRPORTS,
+                                DemoTables.FLIGHTS,
+                                DemoTables.DELAYS.table(),
+                                DemoTables.RAINFALL.table()))
+                .map(table -> tables.get(table).size())
+                .containsExactly(2, 2, 1, 1);
+    }
+
+    @Test
+    void anyFileBecomesATableWithInferredTypes(@TempDir Path directory) throws IOException {
+        Table table =
+                Table.of("data", Column.string("zip_code"), Column.integer("n"), Column.real("r"));
+        for (String text :
+                List.of(
+                        "Zip Code;n;r\n007;1;2\n[1];;2.5\n",
+                        "[{\"zip code\":\"007\",\"n\":1,\"r\":2},{\"r\":2.5,\"n\":null,\"zip"
+                                + " code\": [1] }]")) {
+            assertThat(OwnTable.read(Files.writeString(directory.resolve("own"), text)).tables())
+                    .containsEntry(
+                            table,
+                            List.of(table.row("1", "007", 1, 2), table.row("2", "[1]", null, 2.5)));
+        }
+    }
+
+    @Test
     void csvErrorsNameFileLineAndCause(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("a.csv");
         Function<Path, ?> read = DemoFiles::airports;
@@ -91,7 +130,7 @@ class DemoFilesTest {
         Function<Path, ?> read = DemoFiles::flights;
         refuses(file, read, "[]", "1: the file has no JSON objects");
         refuses(file, read, "[\n" + FLIGHT, "2: invalid or truncated JSON");
-        refuses(file, read, "[\n" + FLIGHT.replace("-5", "null"), "2: delay is missing");
+        refuses(file, read, FLIGHT.replace("-5", "null"), "1: delay is missing in every object");
         refuses(file, read, FLIGHT.replace("2001/01/31", "01/02/2001"), "1: date is \"01/02/2001");
         refuses(
                 file,

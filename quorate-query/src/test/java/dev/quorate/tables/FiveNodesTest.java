@@ -3,11 +3,18 @@ package dev.quorate.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Session;
+import dev.quorate.tables.relation.JoinKind;
+import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.store.TableClient;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +43,8 @@ class FiveNodesTest {
                     };
             check.run();
 
+            checkJoinOfUnverifiedPlacement(node, queries);
+
             GroupId split =
                     node.view().groups().stream()
                             .skip(1)
@@ -59,5 +68,23 @@ class FiveNodesTest {
             assertThat(nodes.spilledBytes()).isPositive();
             nodes.awaitNothingKept();
         }
+    }
+
+    /// Rows of cluster version 4 have no stored declaration that could refuse a false `placedBy`.
+    private static void checkJoinOfUnverifiedPlacement(Quorate node, Queries queries) {
+        Table table = Table.of("unplaced", Column.integer("n"));
+        Session session = node.shards().session();
+        for (int i = 0; i < 20; i++) {
+            VShardId vshard = Table.vshardOf("k" + i);
+            Bytes put =
+                    table.writeTo(new BytesWriter().u8(0x54).i32(vshard.value()).u8(0))
+                            .list(List.of(table.row("k" + i, 1).values().encode()))
+                            .finish();
+            assertThat(session.submit(vshard, put, TableNodes.LIMIT).join())
+                    .isInstanceOf(Outcome.Applied.class);
+        }
+        Relation rows = Relation.of(table.placedBy("n"));
+        assertThat(rows.join(JoinKind.INNER, rows.as("b"), "n", "b.n").count(queries))
+                .isEqualTo(400);
     }
 }

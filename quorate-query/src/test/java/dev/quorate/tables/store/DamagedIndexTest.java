@@ -111,6 +111,20 @@ class DamagedIndexTest {
                                                                             .toList())))
                                             .encode())));
             machine.flush();
+            // deletions have a file of their own, which a writer does not open
+            machine.apply(
+                    List.of(
+                            new StateMachine.Command(
+                                    2,
+                                    2,
+                                    new TableCommand(
+                                                    ClusterVersion.V4,
+                                                    Table.vshardOf("a"),
+                                                    List.of(
+                                                            new TableChange.Delete(
+                                                                    "t", List.of("{a}0"))))
+                                            .encode())));
+            machine.flush();
         }
     }
 
@@ -149,7 +163,7 @@ class DamagedIndexTest {
                 var snapshot = machine.checkpoint();
                 var move = machine.copy(Table.vshardOf("a"));
                 var backup = machine.openExport()) {
-            assertThat(view.reader().numDocs()).isEqualTo(ROWS.size());
+            assertThat(view.reader().numDocs()).isEqualTo(ROWS.size() - 1);
             assertThat(damageARow(directory)).isTrue();
             assertThatThrownBy(
                             () -> {

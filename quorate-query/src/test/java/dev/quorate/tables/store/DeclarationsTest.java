@@ -8,8 +8,10 @@ import dev.quorate.api.Outcome;
 import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
+import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Receipt;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
@@ -27,6 +29,7 @@ import dev.quorate.tables.search.Spatial;
 import dev.quorate.tables.search.Text;
 import dev.quorate.tables.search.Vectors;
 import dev.quorate.tables.series.TimeSeries;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -36,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -218,6 +222,50 @@ class DeclarationsTest {
         refused(() -> client.put(wrong.table(), points(wrong)), "windows 1 ms", "windows 7 ms");
         assertThatThrownBy(() -> right.table().row("own", "a", 1, 1))
                 .isInstanceOf(InvalidInput.class);
+    }
+
+    @Test
+    void aMisplacedRowThatArrivesDuringTheFirstDeclarationIsFound() {
+        TimeSeries declared = new TimeSeries("raced", Duration.ofMillis(7));
+        TimeSeries late = new TimeSeries("raced", Duration.ofMillis(1));
+        TablePort real = TablePort.of(node);
+        TablePort racing =
+                new TablePort() {
+                    @Override
+                    public int version() {
+                        return real.version();
+                    }
+
+                    @Override
+                    public Scheduler scheduler() {
+                        return real.scheduler();
+                    }
+
+                    @Override
+                    public VShardSet vshards() {
+                        return real.vshards();
+                    }
+
+                    @Override
+                    public CompletableFuture<Outcome> submit(VShardId vshard, Bytes command) {
+                        return real.submit(vshard, command);
+                    }
+
+                    @Override
+                    public <Q, P> P gather(
+                            GatherOperation<TableView, Q, P> operation,
+                            Q request,
+                            Duration deadline) {
+                        P result = real.gather(operation, request, deadline);
+                        if (operation.name().equals(TableFunctions.WRITTEN.name())) {
+                            putAsVersion4(late.table(), points(late));
+                        }
+                        return result;
+                    }
+                };
+        assertThat(new TableCatalog(racing).declare(declared.table(), /* creates= */ true))
+                .isTrue();
+        assertThat(declared.points(all, "a", 100, 130).count(all)).isEqualTo(30);
     }
 
     @Test

@@ -37,6 +37,9 @@ final class ApiSurface {
                     "node.SteppedNode",
                     "node.coordination.Appliers",
                     "node.coordination.CoordinatorLoop",
+                    "service.ChangedByLoad",
+                    "service.DataVersion",
+                    "types.PrintableText",
                     "service.SnapshotQuery",
                     "service.WorkingKey");
 
@@ -52,6 +55,8 @@ final class ApiSurface {
         return declared(build)
                 .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
                 .map(JavaClass::getName)
+                // only a hidden method names it, and its released form holds a class of Helidon
+                .filter(name -> !name.equals(OURS + "admin.http.AdminServer$TlsListener"))
                 .distinct()
                 .sorted()
                 .toList();

@@ -2,11 +2,9 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sim.CommitSeed;
 import dev.quorate.sim.Report;
 import dev.quorate.sim.Scenario;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("sized")
 class FreshSeedsTest {
     private static final long SEEDS = Long.getLong("sim.freshSeeds", 1);
-    private static final long BASE = base();
+    private static final long BASE = CommitSeed.base();
 
     @TestFactory
     Stream<DynamicTest> freshSeedsFindNoViolation() {
@@ -38,30 +36,5 @@ class FreshSeedsTest {
                         assertThat(LongStream.range(BASE, BASE + SEEDS).mapToObj(run))
                                 .isNotEmpty()
                                 .allMatch(report -> report.events() > 0));
-    }
-
-    private static long base() {
-        Long given = Long.getLong("sim.base");
-        return given != null ? given : commit().map(FreshSeedsTest::seedOf).orElse(1L);
-    }
-
-    private static long seedOf(String commit) {
-        return Long.parseUnsignedLong(commit.substring(0, 10), 16) << 12;
-    }
-
-    private static Optional<String> commit() {
-        try {
-            Process git = new ProcessBuilder("git", "rev-parse", "HEAD").start();
-            String id =
-                    new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return git.waitFor() == 0 && id.matches("[0-9a-f]{40}")
-                    ? Optional.of(id)
-                    : Optional.empty();
-        } catch (IOException noGit) {
-            return Optional.empty();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.tables.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.CommitSeed;
 import dev.quorate.sim.Report;
 import dev.quorate.sim.SimCluster;
 import java.util.Set;
@@ -10,8 +11,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// System properties: `tables.seeds` (their number) and `sim.base` (the first one).
-class TablesScenarioTest {
+/// System properties: `sim.freshSeeds` (their number) and `sim.base` (the first one).
+@Tag("sized")
+class TablesFreshSeedsTest {
     private final Set<String> reached = new TreeSet<>();
     private final ApplicationScenario scenario =
             new ApplicationScenario() {
@@ -30,7 +32,7 @@ class TablesScenarioTest {
         try {
             return scenario.run(seed);
         } catch (RuntimeException | AssertionError failure) {
-            throw new AssertionError("replay with -Dtables.seeds=1 -Dsim.base=" + seed, failure);
+            throw new AssertionError("replay with -Dsim.freshSeeds=1 -Dsim.base=" + seed, failure);
         }
     }
 
@@ -59,8 +61,8 @@ class TablesScenarioTest {
 
     @Test
     void racingProgramsLoseNoRowOrColumn() {
-        long first = Long.getLong("sim.base", 2);
-        for (long seed = first; seed < first + Long.getLong("tables.seeds", 4); seed++) {
+        long first = CommitSeed.base();
+        for (long seed = first; seed < first + Long.getLong("sim.freshSeeds", 1); seed++) {
             var _ = run(seed);
         }
     }

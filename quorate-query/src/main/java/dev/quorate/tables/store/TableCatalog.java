@@ -1,8 +1,6 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.node.RejectedException;
-import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Table;
 import dev.quorate.types.ClusterVersion;

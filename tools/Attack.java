@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.platform.engine.Filter;
 import org.junit.platform.engine.FilterResult;
@@ -117,21 +118,23 @@ final class Attack {
         }
         String type = nameOf(mutated);
         boolean isOfRaft = RAFT_PACKAGES.contains(topPackage(type));
-        List<String> tests = testsNear(type, isOfRaft ? RAFT_PACKAGES : List.of(topPackage(type)));
+        Predicate<String> near = isOfRaft ? RAFT_PACKAGES::contains : topPackage(type)::equals;
+        List<String> tests = testsNear(type, near);
         tests.forEach(test -> test(test, TagFilter.excludeTags("full")));
         tests.forEach(test -> test(test, TagFilter.includeTags("full")));
         if (isOfRaft) {
             simulate(Stream.of(Scenario.values()).map(Scenario::label).toList(), firstSeed, rounds);
         }
+        testsNear(type, near.negate()).forEach(test -> test(test, TagFilter.excludeTags("full")));
     }
 
     /// The test classes of some packages, in the order in which they are likely to cover a class.
-    private static List<String> testsNear(String type, List<String> packages) {
+    private static List<String> testsNear(String type, Predicate<String> packages) {
         String simple = type.substring(type.lastIndexOf('.') + 1);
         String ownPackage = type.substring(0, type.length() - simple.length());
         try (Stream<Path> files = Files.walk(TESTS)) {
             return files.map(Attack::nameOf)
-                    .filter(test -> test.endsWith("Test") && packages.contains(topPackage(test)))
+                    .filter(test -> test.endsWith("Test") && packages.test(topPackage(test)))
                     .sorted(
                             Comparator.comparing((String test) -> !test.contains(simple))
                                     .thenComparing(test -> test.contains("Fuzz"))

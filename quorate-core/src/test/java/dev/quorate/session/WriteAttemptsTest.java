@@ -57,6 +57,18 @@ class WriteAttemptsTest {
                 .isEqualTo(new WriteAttempts.Finish(new Outcome.Unknown("late")));
     }
 
+    @Test
+    void aRejectionAfterAnUnknownOutcomeIsUnknown() {
+        WriteAttempts write = new WriteAttempts(0, 2 * SECOND, false);
+        write.next(0);
+        write.answered(1, new Outcome.Unknown("lost"), random);
+        write.next(SECOND);
+        write.answered(2 * SECOND, NO_LEADER, random);
+
+        assertThat(((WriteAttempts.Finish) write.next(2 * SECOND)).outcome())
+                .isInstanceOf(Outcome.Unknown.class);
+    }
+
     @ParameterizedTest
     @CsvSource({"false, Rejected", "true, Unknown"})
     void aRejectionSaysNothingAboutEarlierCallsWithTheSameId(boolean isShared, String expected) {

@@ -69,7 +69,8 @@ final class ReplayedReplica implements AutoCloseable {
         }
     }
 
-    private void replayStep(Entry entry, BiConsumer<VShardId, Long> beforeHandOver) {
+    /// Applies a step of a move from the log.
+    void replayStep(Entry entry, BiConsumer<VShardId, Long> beforeHandOver) {
         ShardChange step = ShardChange.decode(entry.payload()).step();
         VShardId vshard = step.vshard();
         if (step instanceof ShardChange.HandOver || step instanceof ShardChange.HandOverUnchanged) {

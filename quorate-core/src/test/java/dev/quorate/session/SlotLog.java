@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// A machine that records its writes. A command or query is a list of slots, with a text after a
 /// colon.
-final class SlotLog implements TransactionalStateMachine {
+public final class SlotLog implements TransactionalStateMachine {
     final List<String> writes = new ArrayList<>();
     long timerMicros = Long.MAX_VALUE;
     private final Map<Bytes, Bytes> kept = new LinkedHashMap<>();

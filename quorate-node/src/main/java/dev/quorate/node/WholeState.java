@@ -170,8 +170,14 @@ public final class WholeState {
                                         move.source(),
                                         new ShardChange.Locate(move.vshard(), move.epoch())))
                         .toList();
-        List<ShardAnswer> answers = changes.decided(questions, REQUEST, UNAVAILABLE);
-        List<GroupId> owners = owners(view);
+        return afterHandOvers(
+                owners(view), moves, changes.decided(questions, REQUEST, UNAVAILABLE));
+    }
+
+    /// The owners that group 0 has recorded, corrected by the replies of the sources to `Locate`.
+    static List<GroupId> afterHandOvers(
+            List<GroupId> recorded, List<VShardMoves.Row> moves, List<ShardAnswer> answers) {
+        List<GroupId> owners = new ArrayList<>(recorded);
         for (int i = 0; i < moves.size(); i++) {
             if (answers.get(i) == ShardAnswer.REFUSED) {
                 owners.set(moves.get(i).vshard().value(), moves.get(i).target());

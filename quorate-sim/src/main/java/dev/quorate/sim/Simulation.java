@@ -366,8 +366,8 @@ public final class Simulation {
         return this;
     }
 
-    /// Flips a stored bit of a node's journal, once the journal has recorded that everything is
-    /// durable.
+    /// Flips a random stored bit of a node's journal between two writes. A bit of the last batch is
+    /// spared until the journal has recorded that batch's fsync.
     public Simulation flipBit(NodeId id) {
         runUntil(id + "'s journal to be idle", node(id)::isJournalIdle, Duration.ofSeconds(30));
         node(id).faults().flipBit();

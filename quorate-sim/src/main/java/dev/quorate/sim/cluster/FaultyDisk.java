@@ -4,7 +4,9 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimDisk;
 import dev.quorate.sim.world.World;
+import dev.quorate.types.JournalPosition;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The disk of one node with injected faults: slowness, lack of space, failures and data loss.
 public final class FaultyDisk {
@@ -77,14 +79,20 @@ public final class FaultyDisk {
 
     /// Flips one stored bit of a journal file.
     ///
-    /// @return whether there was a file
-    boolean flipBit() {
+    /// @param spared positions that stay intact if they are drawn
+    /// @return whether a bit has flipped
+    boolean flipBit(Predicate<JournalPosition> spared) {
         List<String> segments = segments();
         if (segments.isEmpty()) {
             return false;
         }
         String file = random.pick(segments);
-        disk.flipBit(file, random.nextLong(disk.size(file)), random.nextInt(8));
+        long offset = random.nextLong(disk.size(file));
+        long segment = Long.parseLong(file, 0, file.indexOf('.'), 16);
+        if (spared.test(new JournalPosition(segment, offset))) {
+            return false;
+        }
+        disk.flipBit(file, offset, random.nextInt(8));
         return true;
     }
 

@@ -105,10 +105,10 @@ public final class NodeFaults {
 
     // ---- data loss -----------------------------------------------------------------------------
 
-    /// Flips a stored bit of the journal. Not during a write: damage behind the last position known
-    /// to be durable cannot be told from a torn write (rule R5).
+    /// Flips a stored bit of the journal. Not during a write, and not in a batch whose fsync is not
+    /// recorded yet: such damage cannot be told from a torn write (rule R5).
     public void flipBit() {
-        if (node.isJournalIdle() && disk.flipBit()) {
+        if (node.isJournalIdle() && disk.flipBit(node::isUnconfirmed)) {
             event("a bit of the journal flips");
             world.recordLoss(id);
             if (node.random().nextBoolean()) {

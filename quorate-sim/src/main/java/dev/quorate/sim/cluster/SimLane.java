@@ -21,6 +21,7 @@ final class SimLane<T> {
     private final ArrayDeque<T> underWay = new ArrayDeque<>();
     private boolean working;
     private boolean hasIdleWork;
+    private boolean hasTimer;
     private long planned;
 
     /// @param costNanos duration of the next batch
@@ -52,6 +53,11 @@ final class SimLane<T> {
         return !working && queue.isEmpty() && !hasIdleWork;
     }
 
+    /// Whether the worker has asked to be called again without new work.
+    boolean hasTimer() {
+        return hasTimer;
+    }
+
     private void complete() {
         if (dies.getAsBoolean()) {
             return;
@@ -73,7 +79,8 @@ final class SimLane<T> {
     /// Plans the call that the worker has asked for; new work replaces it.
     private void callWhenDue(long waitNanos) {
         hasIdleWork = waitNanos <= 0;
-        if (waitNanos == Long.MAX_VALUE) {
+        hasTimer = waitNanos != Long.MAX_VALUE;
+        if (!hasTimer) {
             return;
         }
         long mine = ++planned;

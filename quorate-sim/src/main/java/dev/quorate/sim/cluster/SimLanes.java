@@ -24,6 +24,7 @@ import dev.quorate.sim.cluster.SimLog.Injected;
 import dev.quorate.storage.Journal;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.JournalPosition;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +47,15 @@ public final class SimLanes {
     private final MachineWorkers workers;
     private final Map<GroupId, SimLane<ForStateMachine>> machines = new TreeMap<>();
     private final SimLane<ForMetadata> metadata;
+    private final Journal opened;
     private List<ForJournal> journalTurn = new ArrayList<>();
+    private JournalPosition lastBatchStart = JournalPosition.UNKNOWN;
+    private JournalPosition lastBatchEnd = JournalPosition.UNKNOWN;
 
     SimLanes(SimNode node, SimStorage storage, Journal opened) {
         this.node = node;
         this.storage = storage;
+        this.opened = opened;
         factory = new SimMachines(node, storage.machines);
         SimLog log = new SimLog(node);
         Snapshots snapshots = new Snapshots();
@@ -92,6 +97,14 @@ public final class SimLanes {
             case NodeInput.JournalFailed(String cause) -> node.journalFailed(cause);
             case NodeInput.JournalRoom(NodeInput.Room room) when room == NodeInput.Room.NONE -> {
                 node.world().disksFull++;
+                node.post(completion);
+            }
+            case NodeInput.Persisted _ when !opened.end().equals(lastBatchEnd) -> {
+                lastBatchStart =
+                        lastBatchEnd.equals(JournalPosition.ALL)
+                                ? JournalPosition.UNKNOWN
+                                : lastBatchEnd;
+                lastBatchEnd = opened.end();
                 node.post(completion);
             }
             default -> node.post(completion);
@@ -139,6 +152,14 @@ public final class SimLanes {
 
     boolean isJournalIdle() {
         return journal.isIdle();
+    }
+
+    /// Whether a position is in the last batch, while the journal has yet to record its fsync.
+    boolean isUnconfirmed(JournalPosition position) {
+        return journal.hasTimer()
+                && position.segment() == lastBatchEnd.segment()
+                && position.compareTo(lastBatchStart) >= 0
+                && position.compareTo(lastBatchEnd) < 0;
     }
 
     /// The process dies: of the work under way, a part may have been done.

@@ -16,6 +16,7 @@ import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.storage.Disk.DiskFull;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
@@ -421,6 +422,11 @@ public final class SimNode implements SimNetwork.Endpoint {
 
     public boolean isJournalIdle() {
         return lanes != null && lanes.isJournalIdle();
+    }
+
+    /// Whether damage at this position of the journal would look like a torn write.
+    boolean isUnconfirmed(JournalPosition position) {
+        return lanes != null && lanes.isUnconfirmed(position);
     }
 
     /// Whether the process crashes while it writes its journal. If so, it is down afterwards.

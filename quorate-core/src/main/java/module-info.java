@@ -18,6 +18,9 @@ module dev.quorate.core {
             dev.quorate.admin,
             dev.quorate.kv,
             dev.quorate.node;
+    exports dev.quorate.boundary to
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.coordination to
             dev.quorate.node,
             dev.quorate.sim;

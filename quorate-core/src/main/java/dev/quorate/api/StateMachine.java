@@ -142,13 +142,20 @@ public interface StateMachine extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /// Whether the machine itself ensures that its ticks end, as when each does a part of a long
+    /// clean-up. Otherwise, after 1,000 ticks in a row that do not advance [#tickAtMicros], the
+    /// node reports the machine and gives it one tick a second.
+    default boolean limitsTicks() {
+        return false;
+    }
+
     /// Whether queries may ask for the state at an earlier log time ([ReadLevel.Snapshot]).
     default boolean keepsVersions() {
         return false;
     }
 
-    /// Passes the node's log, for failures that the machine turns into results. Called once, after
-    /// the machine is opened.
+    /// Passes the node's log, for failures that the machine turns into results; they also show in
+    /// `health`. Called once, after the machine is opened.
     default void logTo(BiConsumer<String, Throwable> warnings) {}
 
     /// Describes damage that a read has found in the stored state, on any thread; empty for none.

@@ -1,5 +1,7 @@
 package dev.quorate.api;
 
+import dev.quorate.boundary.UserCode;
+
 /// A state cannot be written in a form that loads again. The replica continues with the state in
 /// memory; the save or the move that needed the bytes does not happen.
 public final class UnloadableState extends RuntimeException {
@@ -7,6 +9,6 @@ public final class UnloadableState extends RuntimeException {
 
     /// Creates the exception with a message that names the state.
     public UnloadableState(String message, Throwable cause) {
-        super(message + ": " + cause, cause);
+        super(message + ": " + UserCode.describe(cause), cause);
     }
 }

@@ -55,7 +55,7 @@ final class RequestCheck {
         int needed;
         try {
             needed = version.getAsInt();
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             // thrown by the application's code, which must not stop the node
             return new Rejected(
                     Code.INVALID,

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 /// when it is revoked and no thread reads it (rule Q4). Thread-safe.
 public final class SharedView {
     private final AutoCloseable view;
-    private final Consumer<Exception> closeFailures;
+    private final Consumer<Throwable> closeFailures;
     private final List<Runnable> holders = new ArrayList<>();
     private int readers;
     private boolean isRevoked;
     private boolean isClosed;
 
     /// Shares a view; the caller adds the first holder.
-    public SharedView(AutoCloseable view, Consumer<Exception> closeFailures) {
+    public SharedView(AutoCloseable view, Consumer<Throwable> closeFailures) {
         this.view = view;
         this.closeFailures = closeFailures;
     }
@@ -79,7 +79,7 @@ public final class SharedView {
             isClosed = true;
             try {
                 view.close();
-            } catch (Exception failure) {
+            } catch (Throwable failure) {
                 closeFailures.accept(failure);
             }
         }

@@ -79,10 +79,8 @@ final class InspectionRunner {
             }
             case AskCopy(long number) -> {
                 try {
-                    yield resources
-                            .replaced()
-                            .keep(request.group(), number, open.machine()::checkpoint);
-                } catch (RuntimeException failure) {
+                    yield resources.replaced().keep(request.group(), number, open::checkpoint);
+                } catch (Throwable failure) {
                     yield StateDigest.unable(failure);
                 }
             }

@@ -1,5 +1,6 @@
 package dev.quorate.lane;
 
+import dev.quorate.boundary.UserCode;
 import org.jspecify.annotations.Nullable;
 
 /// The operator's log, as workers use it.
@@ -12,4 +13,9 @@ public interface LaneLog {
 
     /// A failure: data is lost, or work has stopped.
     void error(String event, @Nullable Throwable cause);
+
+    /// The boundary through which the worker calls the application's code.
+    default UserCode userCode() {
+        return UserCode.of(this::warn);
+    }
 }

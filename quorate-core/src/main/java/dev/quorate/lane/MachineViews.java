@@ -38,7 +38,7 @@ final class MachineViews {
     private final Map<NodeId, Long> takers = new TreeMap<>();
     // all views that are open, for snapshots or queries
     private final List<SharedView> shared = new ArrayList<>();
-    private volatile @Nullable Exception closeFailure;
+    private volatile @Nullable Throwable closeFailure;
 
     private record View(SharedView resource, MaskedReader reader, long usedMicros) {}
 
@@ -167,7 +167,7 @@ final class MachineViews {
             end(views.sequencedKeySet().getFirst());
         }
         if (closeFailure != null) {
-            Exception failure = closeFailure;
+            Throwable failure = closeFailure;
             closeFailure = null;
             throw new IllegalStateException("close() of a view has failed", failure);
         }

@@ -4,6 +4,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.backup.MachineExports;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeEffect.Open;
@@ -35,7 +36,12 @@ final class OpenMachine {
     /// Memory and disk space of an entry without its payload, roughly.
     private static final int ENTRY_BYTES = 32;
 
+    /// Names the machine in reports.
+    static final String PLACE = "the state machine";
+
     private final GroupId group;
+    private final UserCode code;
+    private final TickLimit ticks;
     private final StateMachine machine;
     private final SessionedMachine sessions;
     private final StateStore states;
@@ -65,15 +71,18 @@ final class OpenMachine {
             StateMachine machine,
             StateStore states,
             InspectionRunner inspections,
+            UserCode code,
             LogPosition begins,
             long beginsMicros) {
         this.group = group;
+        this.code = code;
+        ticks = new TickLimit(code);
         this.machine = machine;
         this.states = states;
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
-        digests = new ReplicaDigests(machine, inspections::opened);
+        digests = new ReplicaDigests(machine, code, inspections::opened);
         sessions.observe(digests);
         exports = new MachineExports(machine, copies::close);
         views = new MachineViews(machine);
@@ -91,6 +100,7 @@ final class OpenMachine {
     ///
     /// @throws RuntimeException if the saved state cannot be read
     void load() {
+        code.clearInterrupt(PLACE);
         StateStore.Saved saved = states.saved(group);
         if (saved == null) {
             return;
@@ -100,12 +110,32 @@ final class OpenMachine {
             return;
         }
         try (SnapshotExchange.Content content = states.open(group)) {
-            sessions.restore(saved.at().index(), content);
+            read(saved.at().index(), content);
         }
         applied = saved.at();
         appliedMicros = saved.stampMicros();
         flushed = applied.index();
         reportedDurable = flushed;
+    }
+
+    private void read(long index, StateMachine.SnapshotReader in) {
+        sessions.restore(
+                index,
+                (bytes, offset, length) -> {
+                    code.clearInterrupt(PLACE);
+                    return in.read(bytes, offset, length);
+                });
+        code.clearInterrupt(PLACE);
+    }
+
+    StateMachine.Checkpoint checkpoint() {
+        StateMachine.Checkpoint state = machine.checkpoint();
+        code.clearInterrupt(PLACE);
+        return new GuardedCheckpoint(state, code);
+    }
+
+    UserCode code() {
+        return code;
     }
 
     StateMachine machine() {
@@ -210,7 +240,7 @@ final class OpenMachine {
             completions.post(
                     new NodeInput.LocksChanged(group, /* isWhole= */ false, locks.takeEvents()));
         }
-        long tickAtMicros = sessions.tickAtMicros();
+        long tickAtMicros = tickAtMicros(batches);
         int next = 0;
         for (Apply batch : batches) {
             int count = 0;
@@ -231,6 +261,20 @@ final class OpenMachine {
         appliedMicros = batches.getLast().entries().getLast().stampMicros();
     }
 
+    private long tickAtMicros(List<Apply> batches) {
+        if (machine.limitsTicks() || sessions.shards().unclean() != null) {
+            return sessions.tickAtMicros();
+        }
+        for (Apply batch : batches) {
+            for (Entry entry : batch.entries()) {
+                if (entry.kind() == Entry.Kind.TICK) {
+                    ticks.ticked(entry.stampMicros());
+                }
+            }
+        }
+        return ticks.dueMicros(sessions.tickAtMicros());
+    }
+
     /// Copies the next piece of a vShard.
     void copy(CopyShard request, Completions completions, LaneLog log) {
         NodeInput.ShardCopied copied;
@@ -239,6 +283,7 @@ final class OpenMachine {
         } catch (UnloadableState failure) {
             log.error(
                     "Move of %s from %s is cancelled".formatted(request.vshard(), group), failure);
+            code.failed("the copy of a vShard", failure);
             copied = copies.failed(request, sessions);
         }
         if (copied != null) {
@@ -288,13 +333,13 @@ final class OpenMachine {
         copies.close();
         exports.close();
         digests.reset();
-        sessions.restore(meta.index(), in);
+        read(meta.index(), in);
         begins = meta.position();
         beginsMicros = meta.stampMicros();
         applied = begins;
         appliedMicros = beginsMicros;
         if (machine.durableApplied() == 0 && meta.index() > 0) {
-            states.replace(group, applied, appliedMicros, machine.checkpoint());
+            states.replace(group, applied, appliedMicros, checkpoint());
             savedAtBytes = appliedBytes;
         }
         flushed = meta.index();
@@ -344,7 +389,7 @@ final class OpenMachine {
         // the term of an entry applied before the machine was opened is not known
         if (isDue
                 && applied.term() > 0
-                && states.begin(group, applied, appliedMicros, machine.checkpoint())) {
+                && states.begin(group, applied, appliedMicros, checkpoint())) {
             savedAtMicros = appliedMicros;
             savedAtBytes = appliedBytes;
         }

@@ -6,6 +6,7 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.backup.LaneQuery;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.gather.ViewBorrower;
@@ -36,7 +37,7 @@ final class QueryRunner {
     private static final long REPEAT_NANOS = 1_000_000;
 
     private final Completions completions;
-    private final LaneLog log;
+
     private final Map<GroupId, List<Query>> waiting = new TreeMap<>();
     private final TreeSet<GroupId> changed = new TreeSet<>();
     private final MachineWorkers node;
@@ -45,7 +46,6 @@ final class QueryRunner {
     QueryRunner(MachineWorkers node) {
         this.node = node;
         completions = node.completions;
-        log = node.log;
     }
 
     /// Answers a query from an open machine, now or later.
@@ -188,10 +188,15 @@ final class QueryRunner {
         } catch (GoneBack back) {
             // the next apply or flush reopens it
             refuse(query, Code.OVERLOADED, String.valueOf(back.getMessage()));
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             // a query changes no state, so the machine stays open, also after a stack overflow
-            log.warn("Query failed in the state machine of " + query.group(), failure);
-            refuse(query, Code.QUERY_FAILED, "its state machine threw " + failure);
+            open.code().accept("Query failed in the state machine", failure);
+            refuse(
+                    query,
+                    Code.QUERY_FAILED,
+                    "its state machine threw " + UserCode.describe(failure));
+        } finally {
+            open.code().clearInterrupt(OpenMachine.PLACE);
         }
         return true;
     }

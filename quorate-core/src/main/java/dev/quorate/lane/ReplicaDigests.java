@@ -1,6 +1,7 @@
 package dev.quorate.lane;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.ResultSpan;
 import dev.quorate.raft.Entry;
@@ -13,15 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// The digests of one replica since its machine was opened or restored.
 final class ReplicaDigests implements SessionedMachine.Observer {
     private final StateMachine machine;
+    private final UserCode code;
     private final Consumer<StateDigest> opened;
     private ResultDigest results;
     private @Nullable StateDigest state;
     private long lastCompareIndex;
 
     /// @param opened receives each digest of the state, to compute it
-    ReplicaDigests(StateMachine machine, Consumer<StateDigest> opened) {
+    ReplicaDigests(StateMachine machine, UserCode code, Consumer<StateDigest> opened) {
         this.machine = machine;
         this.opened = opened;
+        this.code = code;
         results = new ResultDigest(machine);
     }
 
@@ -43,7 +46,7 @@ final class ReplicaDigests implements SessionedMachine.Observer {
         }
         if (entry.index() == lastCompareIndex) {
             dropState();
-            state = new StateDigest(machine, entry.index(), entry.stampMicros());
+            state = new StateDigest(machine, code, entry.index(), entry.stampMicros());
             opened.accept(state);
         }
     }

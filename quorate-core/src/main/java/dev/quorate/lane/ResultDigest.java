@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.check.Aspect;
 import dev.quorate.check.Digests;
 import dev.quorate.check.ResultSpan;
@@ -54,7 +55,8 @@ final class ResultDigest {
         if (result != null) {
             try {
                 addResult(entry, result);
-            } catch (RuntimeException _) {
+            } catch (Throwable failure) {
+                UserCode.requireDeterministic(failure);
                 // a malformed entry, or a bug in code of the application that apply does not need
                 addHash(Digests.NO_VSHARD, 0);
             }

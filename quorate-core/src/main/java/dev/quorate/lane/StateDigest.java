@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateScan;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.check.Aspect;
 import dev.quorate.check.CheckMessage.Finding;
 import dev.quorate.check.CheckMessage.Scanned;
@@ -21,21 +22,23 @@ final class StateDigest {
     private static final int REASON_LENGTH_MAX = 200;
 
     private final long index;
+    private final UserCode code;
     private final Digests.Sum sum = new Digests.Sum();
     private @Nullable StateScan scan;
     private Finding finding = Stage.WORKING;
 
     /// Opens a view of the machine, which has applied exactly the entries up to `index`.
-    StateDigest(StateMachine machine, long index, long stampMicros) {
+    StateDigest(StateMachine machine, UserCode code, long index, long stampMicros) {
         this.index = index;
+        this.code = code;
         try {
             machine.remembered().forEach(row -> addRemembered(row, stampMicros));
             scan = machine.scan();
             if (scan == null) {
                 finding = new Scanned(sum.digests(), /* hasData= */ false);
             }
-        } catch (RuntimeException failure) {
-            finding = unable(failure);
+        } catch (Throwable failure) {
+            finding = failed(failure);
         }
     }
 
@@ -86,8 +89,8 @@ final class StateDigest {
                 end(new Scanned(sum.digests(), /* hasData= */ true));
             }
             return page.readBytes();
-        } catch (RuntimeException failure) {
-            end(unable(failure));
+        } catch (Throwable failure) {
+            end(failed(failure));
             return bytesMax;
         }
     }
@@ -104,14 +107,19 @@ final class StateDigest {
             finding = last;
             try {
                 open.close();
-            } catch (RuntimeException failure) {
-                finding = unable(failure);
+            } catch (Throwable failure) {
+                finding = failed(failure);
             }
         }
     }
 
-    static Unable unable(RuntimeException failure) {
-        String cause = failure.toString();
+    private Unable failed(Throwable failure) {
+        code.failed("a scan of the state machine", failure);
+        return unable(failure);
+    }
+
+    static Unable unable(Throwable failure) {
+        String cause = UserCode.describe(failure);
         return new Unable(
                 "its state cannot be read: "
                         + cause.substring(0, Math.min(cause.length(), REASON_LENGTH_MAX)));

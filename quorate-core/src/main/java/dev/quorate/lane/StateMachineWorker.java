@@ -7,6 +7,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.CopyShard;
@@ -50,6 +51,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private final StateStore states;
     private final Completions completions;
     private final LaneLog log;
+    private final UserCode code;
     private final QueryRunner queries;
     private final InspectionRunner inspections;
     private final long flushEveryNanos;
@@ -82,6 +84,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         states = node.states;
         completions = node.completions;
         log = node.log;
+        code = log.userCode();
         inspections = new InspectionRunner(node.checks, node.pace, completions);
         queries = new QueryRunner(node);
         this.flushEveryNanos = flushEveryNanos;
@@ -120,7 +123,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (!closing.isEmpty()) {
             waitNanos = Math.min(waitNanos, ClosingMachines.POLL_NANOS);
         }
-        return Math.min(waitNanos, inspections.advance());
+        waitNanos = Math.min(waitNanos, inspections.advance());
+        code.clearInterrupt(OpenMachine.PLACE);
+        return waitNanos;
     }
 
     @Override
@@ -145,32 +150,43 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 return;
             }
         }
-        try {
-            switch (effect) {
-                case Open open -> open(open);
-                case Apply apply -> apply(apply, queue);
-                case Query query -> query(query);
-                case CopyShard copy -> copy(copy);
-                case NodeEffect.Inspect request ->
-                        inspections.inspect(request, machines.get(request.group()));
-                case NodeEffect.Suspend(GroupId group, String cause) -> suspend(group, cause);
-                case TakeSnapshot(GroupId group) -> takeSnapshot(group);
-                case Restore(GroupId group, SnapshotMeta meta) -> restore(group, meta);
-                case Drop drop -> drop(drop);
-            }
-        } catch (StorageFull failure) {
-            diskFull(effect.group(), failure).add(effect);
-        } catch (GoneBack back) {
+        code.run(
+                OpenMachine.PLACE,
+                () -> dispatch(effect, queue),
+                failure -> effectFailed(effect, queue, failure));
+    }
+
+    private void dispatch(ForStateMachine effect, Queue<ForStateMachine> queue) {
+        switch (effect) {
+            case Open open -> open(open);
+            case Apply apply -> apply(apply, queue);
+            case Query query -> query(query);
+            case CopyShard copy -> copy(copy);
+            case NodeEffect.Inspect request ->
+                    inspections.inspect(request, machines.get(request.group()));
+            case NodeEffect.Suspend(GroupId group, String cause) -> suspend(group, cause);
+            case TakeSnapshot(GroupId group) -> takeSnapshot(group);
+            case Restore(GroupId group, SnapshotMeta meta) -> restore(group, meta);
+            case Drop drop -> drop(drop);
+        }
+    }
+
+    private void effectFailed(
+            ForStateMachine effect, Queue<ForStateMachine> queue, Throwable failure) {
+        if (failure instanceof StorageFull noSpace) {
+            diskFull(effect.group(), noSpace).add(effect);
+        } else if (failure instanceof GoneBack back) {
             reopen(effect.group(), back);
             if (!(effect instanceof Apply)) {
                 execute(effect, queue);
             }
-        } catch (RuntimeException | Error failure) {
+        } else {
             fail(
                     effect.group(),
                     failure,
                     effect instanceof Restore
-                            ? new NodeInput.RestoreFailed(effect.group(), failure.toString())
+                            ? new NodeInput.RestoreFailed(
+                                    effect.group(), UserCode.describe(failure))
                             : new NodeInput.ApplyFailed(effect.group(), cause(failure)));
         }
     }
@@ -183,7 +199,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 if (!damage.isEmpty()) {
                     throw new IllegalStateException(damage);
                 }
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 fail(group, failure, new NodeInput.ApplyFailed(group, cause(failure)));
                 return; // the map has changed
             }
@@ -195,7 +211,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 ? "this build does not support the next command in the log; start the node with a"
                         + " newer version: "
                         + failure.getMessage()
-                : failure.toString();
+                : UserCode.describe(failure);
     }
 
     // ---- a full disk ---------------------------------------------------------------------------
@@ -300,7 +316,13 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private OpenMachine newMachine(Open open) {
         GroupId group = open.group();
         return new OpenMachine(
-                group, create(group), states, inspections, open.begins(), open.beginsMicros());
+                group,
+                create(group),
+                states,
+                inspections,
+                code.in(group),
+                open.begins(),
+                open.beginsMicros());
     }
 
     private StateMachine create(GroupId group) {
@@ -308,7 +330,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (created == null) {
             throw new IllegalStateException("the state machine factory returned null");
         }
-        created.logTo((event, cause) -> log.warn(event + " in " + group, cause));
+        created.logTo(code.in(group));
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }
@@ -383,8 +405,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             completions.post(new NodeInput.SnapshotFailed(group, null, String.valueOf(why)));
             return;
         }
-        snapshots.take(
-                group, machine.applied(), machine.appliedMicros(), machine.machine().checkpoint());
+        snapshots.take(group, machine.applied(), machine.appliedMicros(), machine.checkpoint());
     }
 
     /// Restores a machine from a snapshot, whether it runs or has failed.
@@ -393,7 +414,13 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (machine == null) {
             machine =
                     new OpenMachine(
-                            group, openOrDiscard(group), states, inspections, LogPosition.ZERO, 0);
+                            group,
+                            openOrDiscard(group),
+                            states,
+                            inspections,
+                            code.in(group),
+                            LogPosition.ZERO,
+                            0);
             machines.put(group, machine);
             failed.remove(group);
             reopening.remove(group);
@@ -413,7 +440,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             return create(group);
         } catch (StorageFull | GoneBack later) {
             throw later;
-        } catch (RuntimeException unreadable) {
+        } catch (Exception unreadable) {
             log.warn("Old state of " + group + " is unreadable and discarded", unreadable);
             factory.discard(group);
             return create(group);
@@ -439,10 +466,11 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             try (machine) {
                 machine.destroy();
             }
+            code.clearInterrupt(OpenMachine.PLACE);
             states.delete(group);
         } catch (StorageFull | GoneBack later) {
             throw later;
-        } catch (Exception failure) {
+        } catch (Throwable failure) {
             // the next start removes it: StateMachineFactory.keepOnly
             log.warn("State files of " + group + " could not be removed", failure);
         }
@@ -495,22 +523,18 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         prepared = dirty();
         hasApplied = false;
         for (GroupId group : prepared) {
-            try {
-                opened(group).prepareFlush();
-            } catch (RuntimeException | Error _) {
-                // the flush fails for the same reason, and handles it
-            }
+            // after a failure, the flush fails for the same reason, and handles it
+            code.run(OpenMachine.PLACE, () -> opened(group).prepareFlush(), _ -> {});
         }
     }
 
     private void endIdleExports(OpenMachine machine) {
-        try {
-
-            machine.exports().endIdle(wallMicros);
-            machine.views().endIdle(wallMicros);
-        } catch (RuntimeException failure) {
-            log.warn("A view for a backup or snapshot did not close cleanly", failure);
-        }
+        code.run(
+                "close() of a view",
+                () -> {
+                    machine.exports().endIdle(wallMicros);
+                    machine.views().endIdle(wallMicros);
+                });
     }
 
     private List<GroupId> dirty() {
@@ -529,15 +553,21 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             if (machine == null) {
                 continue; // closed since
             }
-            try {
-                how.accept(machine, completions);
-            } catch (StorageFull failure) {
-                diskFull(group, failure);
-            } catch (GoneBack back) {
-                reopen(group, back);
-            } catch (RuntimeException | Error failure) {
-                fail(group, failure, new NodeInput.ApplyFailed(group, failure.toString()));
-            }
+            code.run(
+                    OpenMachine.PLACE,
+                    () -> how.accept(machine, completions),
+                    failure -> {
+                        switch (failure) {
+                            case StorageFull noSpace -> diskFull(group, noSpace);
+                            case GoneBack back -> reopen(group, back);
+                            default ->
+                                    fail(
+                                            group,
+                                            failure,
+                                            new NodeInput.ApplyFailed(
+                                                    group, UserCode.describe(failure)));
+                        }
+                    });
         }
         diskNoLongerFull();
     }
@@ -559,10 +589,14 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     }
 
     private void closeUnread(OpenMachine open) {
-        try {
-            open.close();
-        } catch (RuntimeException failure) {
-            log.warn("A state machine did not close cleanly", failure);
-        }
+        code.run(
+                OpenMachine.PLACE,
+                open::close,
+                failure -> {
+                    if (failure instanceof OutOfMemoryError fatal) {
+                        throw fatal; // not even dropping a state works, so the node must restart
+                    }
+                    open.code().failed("close() of the state machine", failure);
+                });
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -15,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,15 @@ final class HostedService {
     /// Log time after which an unused [KeyIndex] is dropped.
     private static final long INDEX_MICROS = 30_000_000;
 
+    /// Shortest log time between two warnings about failed commands.
+    private static final long WARNING_MICROS = 1_000_000;
+
+    /// In the version field of a saved state: a [ServiceTimer] follows.
+    private static final int HAS_TIMER = 1 << 31;
+
     private TypedState<?, ?, ?, ?> state;
+    private final ServiceTimer timer = new ServiceTimer();
+    private final String place;
     private final ParkedKeys parked = new ParkedKeys();
     private KeyHistory history = new KeyHistory(0, ChangeHistory.BYTES_MAX);
 
@@ -36,9 +44,12 @@ final class HostedService {
 
     // log time of the first command after the index was last used; 0 before that command
     private long indexIdleMicros;
+    private long silentUntilMicros;
+    private long failures;
 
     HostedService(TypedState<?, ?, ?, ?> state) {
         this.state = state;
+        place = state.place();
     }
 
     TypedState<?, ?, ?, ?> state() {
@@ -49,8 +60,7 @@ final class HostedService {
         return version;
     }
 
-    /// @param failed receives an exception after which the state may have changed
-    Bytes apply(ServiceRequest request, Command entry, Consumer<RuntimeException> failed) {
+    Bytes apply(ServiceRequest request, Command entry, UserCode code) {
         String key = request.key();
         long index = entry.index();
         long micros = entry.stampMicros();
@@ -62,9 +72,10 @@ final class HostedService {
                         needed,
                         index,
                         micros,
+                        code,
                         failure -> {
                             history.recent().add(EventKind.FAILED.ofKey(key, index, micros));
-                            failed.accept(failure);
+                            report(entry, failure, code);
                         });
         include(needed);
         if (answer instanceof ServiceAnswer.Value(Bytes encoded)) {
@@ -81,17 +92,94 @@ final class HostedService {
         return answer.encode();
     }
 
-    long wakeAtMicros() {
-        return state.state().wakeAtMicros();
+    private void report(Command entry, Throwable failure, UserCode code) {
+        failures++;
+        if (entry.stampMicros() >= silentUntilMicros) {
+            code.accept(
+                    "Command of service %s failed and may be applied in part (%d since the last such line): entry %d"
+                            .formatted(state.name(), failures, entry.index()),
+                    failure);
+            silentUntilMicros = entry.stampMicros() + WARNING_MICROS;
+            failures = 0;
+        }
     }
 
-    /// Wakes the keys that are not locked, and returns those that have changed; null if any may
-    /// have.
-    @Nullable List<String> wake(long index, long stampMicros, SlotSet locked) {
+    // ---- timers ---------------------------------------------------------------------------------
+
+    /// The time that the service asks for; 0 if it throws, so that the next wake reports that.
+    long wakeAtMicros(UserCode code) {
+        return code.call(
+                place,
+                () -> Math.max(0, state.state().wakeAtMicros()),
+                failure -> {
+                    UserCode.requireDeterministic(failure);
+                    return 0L;
+                });
+    }
+
+    /// When the leader should append a tick for this service.
+    long tickAtMicros(UserCode code) {
+        return timer.dueMicros(wakeAtMicros(code));
+    }
+
+    /// Wakes the keys that are due and not locked, and returns those that have changed; null if any
+    /// may have.
+    @Nullable List<String> wakeIfDue(Command entry, SlotSet locked, UserCode code) {
+        long stampMicros = entry.stampMicros();
+        long askedMicros = wakeAtMicros(code);
+        if (askedMicros > stampMicros) {
+            timer.reset();
+            return List.of();
+        }
+        // before cluster version 5, a stopped timer only gets no ticks: older nodes wake it at each
+        // entry
+        if (DataVersion.isStrict(version) && timer.dueMicros(askedMicros) > stampMicros) {
+            return List.of();
+        }
+        return code.<@Nullable List<String>>call(
+                place,
+                () -> wakeAndCheck(entry, locked, code),
+                failure -> {
+                    UserCode.requireDeterministic(failure);
+                    if (failure instanceof UnknownCommand unknown) {
+                        throw unknown;
+                    }
+                    code.failed("the timer of " + place, failure);
+                    timer.stalled(stampMicros, /* hasThrown= */ true);
+                    keyIndex = null;
+                    history.addForAnyKey(EventKind.WOKEN.ofKey(null, entry.index(), stampMicros));
+                    return null;
+                });
+    }
+
+    private @Nullable List<String> wakeAndCheck(Command entry, SlotSet locked, UserCode code) {
+        long stampMicros = entry.stampMicros();
+        long beforeMicros = state.state().wakeAtMicros();
+        // many keys may have one deadline, so their removal is progress, too
+        int keysBefore = timer.isStalled() && state.isMovable() ? state.keys().size() : 0;
+        List<String> changed = wake(entry.index(), stampMicros, locked);
+        long afterMicros = state.state().wakeAtMicros();
+        if (ServiceTimer.hasAdvanced(beforeMicros, afterMicros, stampMicros)
+                || (keysBefore > 0 && state.keys().size() < keysBefore)) {
+            timer.reset();
+        } else {
+            timer.stalled(stampMicros, /* hasThrown= */ false);
+        }
+        if (timer.isStopped()) {
+            code.accept(
+                    "Timer of " + place + " stopped",
+                    new IllegalStateException(
+                            "wake does not advance wakeAtMicros, which is %d at log time %d"
+                                    .formatted(afterMicros, stampMicros)));
+        }
+        return changed;
+    }
+
+    private @Nullable List<String> wake(long index, long stampMicros, SlotSet locked) {
         // no transaction uses the keys of a state that is not movable
         if (!locked.isEmpty() && state.isMovable()) {
             park(locked, stampMicros);
-            if (wakeAtMicros() > stampMicros) {
+            if (state.state().wakeAtMicros() > stampMicros) {
                 return List.of();
             }
         }
@@ -266,7 +354,12 @@ final class HostedService {
             ChangeReport.write(commandsOf(changes), out);
         } else {
             ChangeReport.write(changes, out);
-            history.writeRest(out.i32(version));
+            if (DataVersion.isStrict(version) && timer.isStalled()) {
+                timer.write(out.i32(version | HAS_TIMER));
+            } else {
+                out.i32(version);
+            }
+            history.writeRest(out);
             parked.write(out);
         }
         return out.finish();
@@ -278,7 +371,11 @@ final class HostedService {
         long begins = in.i64();
         List<Change> changes = ChangeReport.read(in);
         if (in.hasMore()) {
-            raiseVersion(in.i32(), "the saved state");
+            int field = in.i32();
+            raiseVersion(field & ~HAS_TIMER, "the saved state");
+            if ((field & HAS_TIMER) != 0) {
+                timer.read(in);
+            }
             history = KeyHistory.readRest(in, begins, ChangeHistory.BYTES_MAX);
             parked.read(in);
         } else {
@@ -298,6 +395,9 @@ final class HostedService {
     private void include(int needed) {
         if (!DataVersion.isStrict(version)) {
             state = state.in(needed);
+            if (DataVersion.isStrict(needed)) {
+                timer.reset(); // until now it has depended on when this replica was loaded
+            }
         }
         version = DataVersion.merge(version, needed);
     }

@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -17,8 +18,8 @@ public sealed interface ServiceAnswer {
     /// @param sentence the reason
     record Refused(String sentence) implements ServiceAnswer {
         /// The answer after an unexpected exception. Its first words are part of the format.
-        static Refused failure(String service, RuntimeException cause) {
-            return new Refused(failurePrefix(service) + cause);
+        static Refused failure(String service, Throwable cause) {
+            return new Refused(failurePrefix(service) + UserCode.describe(cause));
         }
 
         /// Whether the service has failed instead of refusing, so that its state may have changed.

@@ -8,6 +8,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -32,9 +33,6 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     /// The first byte of [#transacting], which is not in logs.
     private static final byte STEP = (byte) 0xFC;
 
-    /// Shortest log time between two warnings about failed commands.
-    private static final long WARNING_MICROS = 1_000_000;
-
     private final Collection<Service<?, ?, ?>> hosted;
     private final TreeMap<String, HostedService> services = new TreeMap<>();
 
@@ -43,10 +41,8 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
 
     private final Map<Bytes, Bytes> remembered = new LinkedHashMap<>();
     private final ServiceShards shards = new ServiceShards(services);
-    private BiConsumer<String, Throwable> warnings = (_, _) -> {};
+    private UserCode code = UserCode.UNREPORTED;
     private LockedSlots locks = new LockedSlots(List.of());
-    private long silentUntilMicros;
-    private long failures;
 
     ServiceMachine(Collection<Service<?, ?, ?>> hosted) {
         this.hosted = hosted;
@@ -89,6 +85,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
             } else {
                 result = apply(command);
             }
+            code.clearInterrupt("a service");
             Bytes name = command.rememberAs();
             if (name != null) {
                 remembered.put(name, result);
@@ -116,12 +113,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         }
         // so that the result does not depend on when the tick comes
         wake(command);
-        Bytes answer =
-                target(request.service(), command)
-                        .apply(
-                                request,
-                                command,
-                                failure -> logFailure(request.service(), command, failure));
+        Bytes answer = target(request.service(), command).apply(request, command, code);
         shards.changed(request.service(), request.key());
         return answer;
     }
@@ -138,31 +130,17 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
 
     @Override
     public void logTo(BiConsumer<String, Throwable> log) {
-        warnings = log;
-    }
-
-    private void logFailure(String service, Command command, RuntimeException failure) {
-        failures++;
-        if (command.stampMicros() >= silentUntilMicros) {
-            warnings.accept(
-                    "Command of service %s failed and may be applied in part (%d since the last such line): entry %d"
-                            .formatted(service, failures, command.index()),
-                    failure);
-            silentUntilMicros = command.stampMicros() + WARNING_MICROS;
-            failures = 0;
-        }
+        code = UserCode.of(log);
     }
 
     /// Wakes the services that wait for the log time of this entry.
     private void wake(Command entry) {
         services.forEach((name, service) -> {
-            if (service.wakeAtMicros() <= entry.stampMicros()) {
-                List<String> keys = service.wake(entry.index(), entry.stampMicros(), locks.slots());
-                if (keys == null) {
-                    shards.changed(name);
-                } else {
-                    keys.forEach(key -> shards.changed(name, key));
-                }
+            List<String> keys = service.wakeIfDue(entry, locks.slots(), code);
+            if (keys == null) {
+                shards.changed(name);
+            } else {
+                keys.forEach(key -> shards.changed(name, key));
             }
         });
     }
@@ -174,9 +152,22 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         }
         long next = Long.MAX_VALUE;
         for (HostedService service : services.values()) {
-            next = Math.min(next, service.wakeAtMicros());
+            next = Math.min(next, service.tickAtMicros(code));
         }
         return next;
+    }
+
+    /// Includes stopped timers, as older nodes do.
+    @Override
+    public boolean needsTick(long stampMicros) {
+        return !isInSnapshot()
+                && services.values().stream()
+                        .anyMatch(service -> service.wakeAtMicros(code) <= stampMicros);
+    }
+
+    @Override
+    public boolean limitsTicks() {
+        return true;
     }
 
     @Override
@@ -195,7 +186,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         ServiceRequest asked = ServiceRequest.decode(query);
         return hosted(asked.service())
                 .holderOf(asked.key())
-                .query(asked, ServiceRequest.versionOf(query))
+                .query(asked, ServiceRequest.versionOf(query), code)
                 .encode();
     }
 
@@ -286,7 +277,8 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         try {
             return new ServiceAnswer.Value(
                     hosted(asked.service()).fetch(asked.key(), index).encode());
-        } catch (RuntimeException failure) {
+        } catch (Throwable failure) {
+            code.failed("the copy of a key of service " + asked.service(), failure);
             return new ServiceAnswer.Refused(
                     "the leader of its group cannot copy a key of service %s: %s"
                             .formatted(asked.service(), failure.getMessage()));
@@ -296,7 +288,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     @Override
     public Bytes read(Bytes query, SlotSet mask) {
         SnapshotQuery asked = SnapshotQuery.decode(query);
-        return asked.answer(hosted(ServiceRequest.serviceOf(asked.request())), mask).encode();
+        return asked.answer(hosted(ServiceRequest.serviceOf(asked.request())), mask, code).encode();
     }
 
     // ---- moves of vShards -----------------------------------------------------------------------
@@ -348,7 +340,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
             String name = service.state().name();
             try {
                 states.put(name, service.save());
-            } catch (RuntimeException | StackOverflowError failure) {
+            } catch (Throwable failure) {
                 return new Unwritable(
                         new UnloadableState(
                                 "service " + name + " cannot encode its state", failure));
@@ -414,7 +406,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
                 try {
                     service.create()
                             .loadVerified(Objects.requireNonNull(states.get(service.name())));
-                } catch (RuntimeException | Error failure) {
+                } catch (Throwable failure) {
                     throw new UnloadableState(service + " cannot load what it has saved", failure);
                 }
             }

@@ -6,6 +6,7 @@ import dev.quorate.api.ShardedStateMachine.Piece;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.api.UnloadableState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -139,7 +140,17 @@ final class ServiceShards {
 
         KeyCopy(VShardId vshard) {
             this.vshard = vshard;
-            services.forEach((name, service) -> parts.put(name, new ServiceCopy(service, vshard)));
+            services.forEach((name, service) -> parts.put(name, open(service)));
+        }
+
+        /// Lists the keys; a failure cancels only the move.
+        private ServiceCopy open(HostedService service) {
+            try {
+                return new ServiceCopy(service, vshard);
+            } catch (Throwable failure) {
+                throw new UnloadableState(
+                        service.state().place() + " cannot list its keys", failure);
+            }
         }
 
         private ServiceCopy part(String service) {

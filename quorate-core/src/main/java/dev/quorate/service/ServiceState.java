@@ -68,6 +68,9 @@ public interface ServiceState<
 
     /// Log time has passed [#wakeAtMicros]: for what happens without a command, such as an expiry.
     ///
+    /// It must advance [#wakeAtMicros]. If it throws, or makes no progress 500 times in a row, the
+    /// timer of this service is stopped, reported, and retried with backoff.
+    ///
     /// @param stampMicros log time
     default void wake(long stampMicros) {}
 

@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.api.NotYet;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -35,14 +36,14 @@ public record SnapshotQuery(Scope scope, Bytes request) {
     }
 
     /// Answers from the keys within the mask.
-    ServiceAnswer answer(HostedService service, SlotSet mask) {
+    ServiceAnswer answer(HostedService service, SlotSet mask, UserCode code) {
         ServiceRequest asked = ServiceRequest.decode(request);
         int version = ServiceRequest.versionOf(request);
         try {
             return switch (scope) {
-                case KEY -> service.holderOf(asked.key()).query(asked, version);
-                case GROUP -> service.masked(mask).query(asked, version);
-                case EACH_KEY -> eachKey(service, mask, asked, version);
+                case KEY -> service.holderOf(asked.key()).query(asked, version, code);
+                case GROUP -> service.masked(mask).query(asked, version, code);
+                case EACH_KEY -> eachKey(service, mask, asked, version, code);
             };
         } catch (NotYet _) {
             return new ServiceAnswer.Refused(
@@ -52,7 +53,7 @@ public record SnapshotQuery(Scope scope, Bytes request) {
     }
 
     private static ServiceAnswer eachKey(
-            HostedService service, SlotSet mask, ServiceRequest asked, int version) {
+            HostedService service, SlotSet mask, ServiceRequest asked, int version, UserCode code) {
         if (!service.state().isMovable()) {
             return new ServiceAnswer.Refused(
                     "service %s cannot list its keys: implement MovableState, or use readEach"
@@ -64,7 +65,8 @@ public record SnapshotQuery(Scope scope, Bytes request) {
                     service.holderOf(key)
                             .query(
                                     new ServiceRequest(asked.service(), key, asked.payload()),
-                                    version);
+                                    version,
+                                    code);
             if (!(answer instanceof ServiceAnswer.Value(Bytes encoded))) {
                 return answer;
             }

@@ -3,6 +3,7 @@ package dev.quorate.service;
 import dev.quorate.api.NotYet;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import java.util.Arrays;
@@ -66,7 +67,8 @@ record TypedState<
             int version,
             long index,
             long stampMicros,
-            Consumer<RuntimeException> failed) {
+            UserCode code,
+            Consumer<Throwable> failed) {
         requireVersion(version, "the command");
         boolean isLegacy = version == ServiceRequest.UNVERSIONED;
         C command;
@@ -78,36 +80,51 @@ record TypedState<
                     "a command of service %s in entry %d cannot be decoded: %s"
                             .formatted(name, index, malformed.getMessage()));
         }
-        try {
-            A answer =
-                    state.apply(new ServiceCommand<>(request.key(), command, index, stampMicros));
-            return new ServiceAnswer.Value(
-                    (isLegacy ? codecs.answer().legacy() : codecs.answer()).encode(answer));
-        } catch (CommandRefused refused) {
+        return code.call(
+                place(),
+                () -> {
+                    A answer =
+                            state.apply(
+                                    new ServiceCommand<>(
+                                            request.key(), command, index, stampMicros));
+                    return new ServiceAnswer.Value(
+                            (isLegacy ? codecs.answer().legacy() : codecs.answer()).encode(answer));
+                },
+                failure -> {
+                    UserCode.requireDeterministic(failure);
+                    return answerTo(failure, /* mayWait= */ isLegacy, failed);
+                });
+    }
+
+    /// Names the service in reports.
+    String place() {
+        return "service " + name;
+    }
+
+    private ServiceAnswer answerTo(Throwable failure, boolean mayWait, Consumer<Throwable> failed) {
+        if (failure instanceof CommandRefused refused) {
             return new ServiceAnswer.Refused(String.valueOf(refused.getMessage()));
-        } catch (RuntimeException failure) {
-            if (failure instanceof UnknownCommand || (isLegacy && failure instanceof NotYet)) {
-                throw failure;
-            }
-            failed.accept(failure);
-            return ServiceAnswer.Refused.failure(name, failure);
         }
+        if (failure instanceof UnknownCommand || (mayWait && failure instanceof NotYet)) {
+            throw (RuntimeException) failure;
+        }
+        failed.accept(failure);
+        return ServiceAnswer.Refused.failure(name, failure);
     }
 
     /// Answers a query.
     ///
     /// @throws NotYet if it must wait
-    ServiceAnswer query(ServiceRequest request, int version) {
+    ServiceAnswer query(ServiceRequest request, int version, UserCode code) {
         requireVersion(version, "the query");
-        try {
-            return new ServiceAnswer.Value(answer(request.key(), request.payload()));
-        } catch (CommandRefused refused) {
-            return new ServiceAnswer.Refused(String.valueOf(refused.getMessage()));
-        } catch (UnknownCommand | NotYet control) {
-            throw control;
-        } catch (RuntimeException failure) {
-            return ServiceAnswer.Refused.failure(name, failure);
-        }
+        return code.call(
+                place(),
+                () -> new ServiceAnswer.Value(answer(request.key(), request.payload())),
+                failure ->
+                        answerTo(
+                                failure,
+                                /* mayWait= */ true,
+                                cause -> code.failed("a query of " + place(), cause)));
     }
 
     /// Like [#apply], but passes on all exceptions.
@@ -218,7 +235,7 @@ record TypedState<
             Bytes saved = contains(key) ? saveUnchecked(key) : null;
             empty().replace(key, saved);
             return saved;
-        } catch (RuntimeException | StackOverflowError failure) {
+        } catch (Throwable failure) {
             throw unloadable(key, failure);
         }
     }
@@ -238,13 +255,18 @@ record TypedState<
             TypedState<C, Q, A, S> trial = empty();
             trial.replace(key, saved);
             trial.requireEqual(key, saved, codec.encodeUnchecked(trial.movable().save(key)));
+            trial.remove(key); // later, an exception of remove would stop the replicas
+
             return saved;
-        } catch (RuntimeException | StackOverflowError failure) {
+        } catch (Throwable failure) {
             throw unloadable(key, failure);
         }
     }
 
     private UnloadableState unloadable(String key, Throwable failure) {
+        if (!(failure instanceof StackOverflowError)) {
+            UserCode.requireDeterministic(failure);
+        }
         return new UnloadableState(
                 "a key of service %s in %s does not load".formatted(name, ServiceShards.of(key)),
                 failure);

@@ -161,7 +161,7 @@ public final class MachineLocks {
         try {
             return underGrant(
                     grant, grant.equals(table.grantedTo(lock)) ? lock.queries() : List.of());
-        } catch (RuntimeException | Error _) {
+        } catch (Throwable _) {
             // the coordinator asks again, and then gets the error
             return underGrant(grant, List.of());
         }

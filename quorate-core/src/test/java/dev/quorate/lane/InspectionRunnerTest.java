@@ -2,6 +2,7 @@ package dev.quorate.lane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.check.Aspect;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckMessage.AskResults;
@@ -176,6 +177,7 @@ class InspectionRunnerTest {
                         Services.of(SERVICE).open(G1),
                         StateStore.NONE,
                         runner,
+                        UserCode.UNREPORTED,
                         LogPosition.ZERO,
                         0);
         private long nanos;

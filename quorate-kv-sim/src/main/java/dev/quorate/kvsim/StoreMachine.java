@@ -113,6 +113,11 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine {
     }
 
     @Override
+    public boolean limitsTicks() {
+        return store.limitsTicks();
+    }
+
+    @Override
     public List<Remembered> remembered() {
         return store.remembered();
     }

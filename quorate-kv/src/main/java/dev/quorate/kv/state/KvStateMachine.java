@@ -445,6 +445,11 @@ public final class KvStateMachine implements TransactionalStateMachine {
     }
 
     @Override
+    public boolean limitsTicks() {
+        return true;
+    }
+
+    @Override
     public List<Remembered> remembered() {
         return keys.remembered();
     }

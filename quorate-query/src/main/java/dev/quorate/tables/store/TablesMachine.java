@@ -399,6 +399,16 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
     }
 
     @Override
+    public boolean limitsTicks() {
+        return services.limitsTicks();
+    }
+
+    @Override
+    public boolean needsTick(long stampMicros) {
+        return services.needsTick(stampMicros);
+    }
+
+    @Override
     public List<Remembered> remembered() {
         return services.remembered();
     }

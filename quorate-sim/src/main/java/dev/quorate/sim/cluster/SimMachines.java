@@ -174,6 +174,11 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
+        public boolean limitsTicks() {
+            return machine.limitsTicks();
+        }
+
+        @Override
         public boolean keepsVersions() {
             return machine.keepsVersions();
         }

@@ -150,6 +150,16 @@ public final class ApplicationMachine
     }
 
     @Override
+    public boolean limitsTicks() {
+        return live.limitsTicks();
+    }
+
+    @Override
+    public boolean needsTick(long stampMicros) {
+        return live.needsTick(stampMicros);
+    }
+
+    @Override
     public List<Remembered> remembered() {
         return live.remembered();
     }

@@ -22,6 +22,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"writes-stalled"}) > 0
         for: 5m
         annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
+      - alert: QuorateApplicationFails
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed"}) > 0
+        for: 5m
+        annotations: {summary: "The application's code keeps failing: run quorate health"}
       - alert: QuorateBackups
         expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
         for: 5m

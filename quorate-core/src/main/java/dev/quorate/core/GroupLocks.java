@@ -151,7 +151,7 @@ final class GroupLocks implements LockGate.Listener<Request> {
     void admit() {
         Leading now = leading();
         if (now != null && !now.gate().waiting().isEmpty()) {
-            now.gate().admit(this);
+            now.gate().admit(this, node.nanos());
         }
     }
 
@@ -172,6 +172,11 @@ final class GroupLocks implements LockGate.Listener<Request> {
     @Override
     public void blocks(Grant grant, boolean shouldYield) {
         Objects.requireNonNull(leading).monitor().blocks(grant, shouldYield);
+    }
+
+    @Override
+    public long sinceNanos(Grant grant) {
+        return Objects.requireNonNull(leading).monitor().sinceNanos(grant);
     }
 
     void tick() {

@@ -81,6 +81,11 @@ final class AttemptGrants {
         }
     }
 
+    /// Whether no grant is held.
+    boolean isEmpty() {
+        return held.isEmpty();
+    }
+
     /// Whether every request is granted.
     boolean isComplete() {
         return held.size() == requested.size();

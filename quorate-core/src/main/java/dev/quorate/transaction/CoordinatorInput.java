@@ -47,6 +47,9 @@ public sealed interface CoordinatorInput {
     record Ran(long run, int count, List<SlotBytes> writes, List<Result> results, long timeMicros)
             implements OfRun {}
 
+    /// The last of the first `count` bodies takes long, and no further one will begin.
+    record Slow(long run, int count) implements OfRun {}
+
     /// The run cannot continue.
     ///
     /// @param divides whether each of its jobs must run alone next time

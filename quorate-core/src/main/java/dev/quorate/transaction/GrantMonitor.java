@@ -77,6 +77,11 @@ public final class GrantMonitor {
         }
     }
 
+    /// See [LockGate.Listener#sinceNanos].
+    public long sinceNanos(Grant grant) {
+        return Objects.requireNonNull(grants.get(grant.index())).sinceNanos;
+    }
+
     /// Takes a coordinator's reply to a probe.
     public void replied(GrantMessage reply) {
         Watched one = grants.get(reply.grant().index());

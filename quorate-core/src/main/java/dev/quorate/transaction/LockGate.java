@@ -3,6 +3,7 @@ package dev.quorate.transaction;
 import dev.quorate.transaction.TransactionEntry.Commit;
 import dev.quorate.transaction.TransactionEntry.Finish;
 import dev.quorate.transaction.TransactionEntry.Lock;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
@@ -20,12 +21,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Holds requests back on a leader until their slots are free as of the end of its log, so that
 /// they are appended directly behind the releasing entry. Writes to one slot go first; the others
-/// go by age, and none overtakes an older one that shares a slot.
+/// go by age, and none overtakes an older one that shares a slot. The exception is a wide reader,
+/// such as a snapshot, while it waits for a long transaction (ADR 67).
 ///
 /// It serves only progress: locks are checked again at apply (rule R26). One instance per term.
 ///
 /// @param <T> requests, compared by identity
 public final class LockGate<T> {
+    /// A wide reader holds back later requests while the grants that block it are younger than
+    /// this.
+    static final long RESERVE_NANOS_MIN = 250_000_000;
+
+    /// The limit grows with the reader's wait up to this, which is below the default deadline of
+    /// writers.
+    private static final long RESERVE_NANOS_MAX = 3_000_000_000L;
+
+    private static final int READERS_MAX = 256;
+
     /// What a request waits for.
     ///
     /// @param lock the request, if it asks for a grant
@@ -34,6 +46,10 @@ public final class LockGate<T> {
     public record Need(SlotSet slots, Age age, @Nullable Lock lock, @Nullable VShardId moving) {
         boolean goesFirst() {
             return lock == null && slots.size() == 1;
+        }
+
+        boolean isWideRead() {
+            return lock != null && !lock.attempt().writes() && slots.size() >= KeySlot.PER_VSHARD;
         }
     }
 
@@ -46,6 +62,9 @@ public final class LockGate<T> {
         ///
         /// @param shouldYield whether the holder is not older than the request
         void blocks(Grant grant, boolean shouldYield);
+
+        /// When this leader first saw a grant.
+        long sinceNanos(Grant grant);
     }
 
     private record Waiter<T>(T request, Need need, long arrival, long sinceNanos) {}
@@ -68,6 +87,9 @@ public final class LockGate<T> {
                             .thenComparingLong(Waiter::arrival));
     private long arrivals;
 
+    // when wide readers first arrived; they keep their age over retries
+    private final LinkedHashMap<Age, Long> readers = new LinkedHashMap<>();
+
     /// Creates a gate before a table of applied locks.
     public LockGate(LockTable table) {
         this.table = table;
@@ -77,6 +99,12 @@ public final class LockGate<T> {
     public void enter(T request, Need need, long nowNanos) {
         Waiter<T> waiter = new Waiter<>(request, need, arrivals++, nowNanos);
         waiters.put(request, waiter);
+        if (need.isWideRead()) {
+            readers.putLast(need.age(), readers.getOrDefault(need.age(), nowNanos));
+            if (readers.size() > READERS_MAX) {
+                readers.pollFirstEntry();
+            }
+        }
         if (need.goesFirst()) {
             writes.computeIfAbsent(need.slots().first(), _ -> new LinkedHashSet<>()).add(request);
         } else {
@@ -140,7 +168,7 @@ public final class LockGate<T> {
     }
 
     /// Appends the requests that need not wait any more.
-    public void admit(Listener<T> listener) {
+    public void admit(Listener<T> listener, long nowNanos) {
         for (Set<T> queue : List.copyOf(writes.values())) {
             if (isFree(
                     Objects.requireNonNull(waiters.get(queue.iterator().next())).need(),
@@ -154,10 +182,25 @@ public final class LockGate<T> {
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
             if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
                 pass(waiter.request(), listener);
-            } else {
+            } else if (!givesWay(waiter, listener, nowNanos)) {
                 wanted.add(need.slots());
             }
         }
+    }
+
+    /// Whether later requests may overtake a waiter. Those that have overtaken it get more time
+    /// than earlier holders, so that a stream of overlapping transactions does not starve it.
+    private boolean givesWay(Waiter<T> waiter, Listener<T> listener, long nowNanos) {
+        Need need = waiter.need();
+        if (!need.isWideRead()) {
+            return false;
+        }
+        long waitedNanos = nowNanos - readers.getOrDefault(need.age(), waiter.sinceNanos());
+        long limitNanos = Math.clamp(waitedNanos, RESERVE_NANOS_MIN, RESERVE_NANOS_MAX);
+        return table.holders(need.slots()).stream()
+                .anyMatch(grant ->
+                        !ending.contains(grant.index())
+                                && nowNanos - listener.sinceNanos(grant) > limitNanos);
     }
 
     private void pass(T request, Listener<T> listener) {

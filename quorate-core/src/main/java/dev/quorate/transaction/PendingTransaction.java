@@ -62,6 +62,11 @@ final class PendingTransaction {
         return !writes() && family == Begin.ALONE;
     }
 
+    /// Whether it is a snapshot of all slots, and not a read that was taken out of its batch.
+    boolean locksAll() {
+        return isSnapshot() && begin.family() == Begin.ALONE;
+    }
+
     boolean isLate(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
     }

@@ -31,6 +31,12 @@ final class RunningAttempt {
     private static final long PAUSE_NANOS_MAX = 100_000_000;
     private static final int READ_MILLIS_MAX = 60_000;
 
+    /// A snapshot stops all writers, so its locks must end within their default deadline.
+    private static final int SNAPSHOT_MILLIS_MAX = 4_000;
+
+    /// After losing such a long lock, a snapshot leaves as much time to the writers.
+    private static final int LONG_SNAPSHOT_MILLIS = 1_000;
+
     private enum Phase {
         /// It lacks a grant, and so returns others for older requests.
         LOCKING,
@@ -56,6 +62,10 @@ final class RunningAttempt {
     private long run;
     private int lastShown;
     private int unconfirmed;
+
+    // since when it holds some of its first grants
+    private long heldSinceNanos;
+
     private @Nullable Runnable retry;
     private long retryNanos;
 
@@ -171,6 +181,9 @@ final class RunningAttempt {
                 coordinator.release(id);
                 return;
             }
+            if (run == 0 && grants.isEmpty()) {
+                heldSinceNanos = port.nanos();
+            }
             grants.granted(
                     new Held(id, lock.slots(), answer.stampMicros(), reads, answer.values()));
             if (answer.stampMicros() > attempt.limitMicros() - port.limits().graceNanos() / 2_000) {
@@ -241,6 +254,7 @@ final class RunningAttempt {
                 }
             }
             case Ran ran -> ran(ran);
+            case CoordinatorInput.Slow slow -> separate(slow.count());
             case Failed failed -> {
                 if (failed.divides()) {
                     divide(failed.why());
@@ -251,10 +265,24 @@ final class RunningAttempt {
         }
     }
 
-    private void ran(Ran ran) {
-        while (jobs.size() > ran.count()) {
+    /// Takes the other transactions out of an attempt with a slow body. The writes of earlier
+    /// bodies are in its workspace, so then all must run again.
+    private void separate(int begun) {
+        keepFirst(begun);
+        jobs.getLast().family = Begin.ALONE;
+        if (begun > 1) {
+            retryLater("a slow transaction uses its keys; see `quorate transactions`");
+        }
+    }
+
+    private void keepFirst(int count) {
+        while (jobs.size() > count) {
             coordinator.queue().add(jobs.removeLast());
         }
+    }
+
+    private void ran(Ran ran) {
+        keepFirst(ran.count());
         if (!attempt.writes()) {
             confirmReads();
             return;
@@ -403,7 +431,11 @@ final class RunningAttempt {
     /// R31).
     private void endInDoubt(String why) {
         end(/* named= */ null);
-        for (PendingTransaction job : jobs) {
+        inDoubt(jobs, why);
+    }
+
+    private void inDoubt(List<PendingTransaction> unanswered, String why) {
+        for (PendingTransaction job : unanswered) {
             if (job.writes()) {
                 coordinator.done(
                         List.of(job),
@@ -433,8 +465,15 @@ final class RunningAttempt {
     }
 
     private void grantLost(String why) {
-        jobs.forEach(job -> job.readMillis = Math.min(2 * job.readMillis, READ_MILLIS_MAX));
+        jobs.forEach(job ->
+                job.readMillis =
+                        Math.min(
+                                2 * job.readMillis,
+                                job.locksAll() ? SNAPSHOT_MILLIS_MAX : READ_MILLIS_MAX));
         retryLater(why);
+        if (jobs.getFirst().locksAll() && attempt.readMillis() >= LONG_SNAPSHOT_MILLIS) {
+            jobs.getFirst().notBeforeNanos += attempt.readMillis() * 1_000_000L;
+        }
     }
 
     /// Gives up an attempt that certainly has no effect.
@@ -469,11 +508,7 @@ final class RunningAttempt {
             coordinator.queue().stall(stuck.slots());
             retryLater("no leader is known for " + stuck.group());
         } else if (phase == Phase.COMMITTING) {
-            if (now - endNanos >= port.limits().graceNanos()) {
-                endInDoubt(
-                        port.ownerOf(attempt.home())
-                                + " has not answered in time; see `quorate health`");
-            }
+            awaitCommit(now - port.limits().graceNanos());
         } else if (run == 0) {
             List<PendingTransaction> late = jobs.stream().filter(job -> job.isLate(now)).toList();
             jobs.removeAll(late);
@@ -482,6 +517,8 @@ final class RunningAttempt {
                 abandon();
             } else if (now - endNanos >= 0) {
                 retryLater(jobs.getFirst().obstacle);
+            } else {
+                returnIdleGrants(now);
             }
         } else if (now - endNanos >= 0
                 || jobs.stream().anyMatch(job -> job.isLate(now - port.limits().graceNanos()))) {
@@ -492,6 +529,40 @@ final class RunningAttempt {
                             : "its body and its writes have taken too long");
         }
         retryIfDue();
+    }
+
+    /// Each transaction waits for the outcome until its own deadline is older than the grace.
+    private void awaitCommit(long lateNanos) {
+        boolean isOver = lateNanos - endNanos >= 0;
+        List<PendingTransaction> late =
+                jobs.stream().filter(job -> isOver || job.isLate(lateNanos)).toList();
+        if (late.isEmpty()) {
+            return;
+        }
+        String why =
+                port.ownerOf(attempt.home()) + " has not answered in time; see `quorate health`";
+        if (late.size() == jobs.size()) {
+            endInDoubt(why);
+        } else {
+            jobs.removeAll(late);
+            inDoubt(late, why);
+        }
+    }
+
+    /// A snapshot that waits for one group returns the others, unless their leaders end its grants
+    /// as early. It holds them for as long as it had waited before, so that it cannot starve.
+    private void returnIdleGrants(long now) {
+        PendingTransaction job = jobs.getFirst();
+        if (!job.locksAll()) {
+            return;
+        }
+        long limitNanos = Math.max(LockGate.RESERVE_NANOS_MIN, heldSinceNanos - job.sinceNanos);
+        if (now - heldSinceNanos >= limitNanos && limitNanos < attempt.readMillis() * 1_000_000L) {
+            for (GrantId idle : grants.ids()) {
+                grants.giveUp(idle.number());
+                coordinator.release(idle);
+            }
+        }
     }
 
     private void retryIfDue() {

@@ -138,6 +138,11 @@ class LeaderDutiesTest {
         LockGate.Listener<String> listener =
                 new LockGate.Listener<>() {
                     @Override
+                    public long sinceNanos(Grant grant) {
+                        return 0;
+                    }
+
+                    @Override
                     public void append(String request) {
                         seen.add(request);
                         if (locks.containsKey(request)) {
@@ -159,9 +164,9 @@ class LeaderDutiesTest {
                         0));
         gate.enter("a write", new LockGate.Need(SlotSet.of(16), new Age(2, 0), null, null), 0);
 
-        gate.admit(listener);
+        gate.admit(listener, 0);
         gate.appended(2, new Finish(holder.id(GROUP)));
-        gate.admit(listener);
+        gate.admit(listener, 0);
 
         assertThat(seen).containsExactly("yield", "a write", "an old one");
         assertThat(gate.waiting()).containsExactly("a young one");

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.WatchQuery;
@@ -11,7 +12,8 @@ import dev.quorate.types.GroupId;
 import java.util.concurrent.CompletableFuture;
 
 /// The events of a service in one group.
-record GroupEvents(Quorate node, GroupId group, String service) implements Watch.Source {
+record GroupEvents(Quorate node, GroupId group, String service)
+        implements Watch.Source, NodeBoundary.Owner {
     @Override
     public CompletableFuture<Outcome> after(long index, Watch.Replica replica) {
         return ask(new ChangesQuery(service, null, index).encode(), replica);
@@ -41,5 +43,10 @@ record GroupEvents(Quorate node, GroupId group, String service) implements Watch
     @Override
     public boolean isOpen() {
         return node.shards().isOpen();
+    }
+
+    @Override
+    public NodeBoundary boundary() {
+        return NodeBoundary.of(node.shards());
     }
 }

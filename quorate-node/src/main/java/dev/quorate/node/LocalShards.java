@@ -6,6 +6,7 @@ import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.ViewTracker;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 
 /// The cluster's shards through this node: routes a request to the group of its vShard, and again
 /// if the vShard was moving to another group.
-final class LocalShards implements Shards, TransactionRunner.Source {
+final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner.Source {
     private static final long PAUSE_MILLIS = 5;
 
     private final RequestGateway gateway;
@@ -192,5 +193,10 @@ final class LocalShards implements Shards, TransactionRunner.Source {
                         TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS),
                         () -> later.complete(Duration.ofNanos(leftNanos)));
         return later.thenCompose(left -> send(left, request));
+    }
+
+    @Override
+    public NodeBoundary boundary() {
+        return gateway.boundary();
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Appliers;
 import dev.quorate.node.directory.ClusterCatalog;
@@ -61,6 +62,7 @@ import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.Links;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -84,6 +86,7 @@ final class NodeParts {
     private static final long LOOK_NANOS = 5_000_000;
 
     private final long startedNanos = System.nanoTime();
+    private final NodeBoundary boundary = new NodeBoundary(System::nanoTime);
     private final Health health = new Health();
     private final TurnThread turns = new TurnThread();
     private final Mailbox mailbox = new Mailbox(Mailbox.Bounds.DEFAULT, turns::wake);
@@ -127,11 +130,11 @@ final class NodeParts {
         catalog = begun.catalog();
         health.move(firstState(begun));
         view = new ViewTracker(catalog.cluster(), catalog.self());
-        port = new MetadataPort(view);
+        port = new MetadataPort(view, boundary);
         appliers = new Appliers(port, System::nanoTime);
         NodeRegistration registration = start.registration(catalog, port);
         NodeCore core = start.core(begun);
-        core.commandVersions(factory::versionOf);
+        core.commandVersions(command -> versionOf(factory, command));
 
         journalForces = opened.forces();
         var journalLog = LaneLogger.of(JournalWorker.class);
@@ -161,7 +164,10 @@ final class NodeParts {
         peers.start(links);
         gateway =
                 new RequestGateway(
-                        reactor, catalog.bootEpoch() << BOOT_EPOCH_SHIFT, health::whyClosed);
+                        reactor,
+                        catalog.bootEpoch() << BOOT_EPOCH_SHIFT,
+                        health::whyClosed,
+                        boundary);
         port.open(gateway);
         transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
@@ -182,6 +188,21 @@ final class NodeParts {
                 "reactor");
         reporter = reporter();
         started = true;
+    }
+
+    /// The core refuses a command for which this method throws.
+    private int versionOf(StateMachineFactory factory, Bytes command) {
+        String place = "versionOf of the factory";
+        return boundary.code()
+                .call(
+                        place,
+                        () -> factory.versionOf(command),
+                        failure -> {
+                            boundary.code().failed(place, failure);
+                            throw failure instanceof RuntimeException unchecked
+                                    ? unchecked
+                                    : new IllegalStateException(failure);
+                        });
     }
 
     private static Lifecycle firstState(Begun begun) {
@@ -216,7 +237,14 @@ final class NodeParts {
                         // the node must become ready, so that a command can remove the cause
                         .troubledBy(() -> health.ready().isDone() ? states.files().trouble() : ""));
         ApplyLanes lanes =
-                start.machines(begun, factory, snapshots, states.files(), replaced, mailbox);
+                start.machines(
+                        begun,
+                        factory,
+                        snapshots,
+                        states.files(),
+                        replaced,
+                        mailbox,
+                        boundary.code());
         register("machines", lanes::close, lanes::trouble, "transfers", "states");
         return lanes;
     }
@@ -387,10 +415,14 @@ final class NodeParts {
             subsystems.stopAll();
             // an address that is in use, or does not belong to this machine
             throw new StartRefused(String.valueOf(failure.getMessage()), failure);
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             subsystems.stopAll();
             throw failure;
         }
+    }
+
+    NodeBoundary boundary() {
+        return boundary;
     }
 
     Health health() {

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.BatchLimits;
 import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.NodeConfig;
@@ -163,9 +164,12 @@ final class NodeStart {
             SnapshotExchange snapshots,
             StateStore states,
             ReplacedStates replaced,
-            Mailbox mailbox) {
+            Mailbox mailbox,
+            UserCode code) {
         factory.keepOnly(groups(begun));
+        code.clearInterrupt("keepOnly of the factory");
         return ApplyLanes.start(
+                code,
                 factory,
                 snapshots,
                 states,

@@ -260,14 +260,14 @@ public final class Queries {
                                                                     gathered(
                                                                             scattered, operation,
                                                                             request)));
-                                                } catch (RuntimeException thrown) {
+                                                } catch (Throwable thrown) {
                                                     result.completeExceptionally(
                                                             thrown instanceof QueryFailure typed
                                                                     ? rejected(typed)
                                                                     : thrown);
                                                 }
                                             }));
-        } catch (RuntimeException thrown) {
+        } catch (Throwable thrown) {
             result.completeExceptionally(
                     thrown instanceof QueryFailure typed ? rejected(typed) : thrown);
         }

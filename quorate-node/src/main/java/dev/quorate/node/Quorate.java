@@ -23,6 +23,7 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.runtime.CallbackThreads;
+import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.snapshot.BulkTransfer;
 import dev.quorate.node.snapshot.SnapshotTransfer;
@@ -82,7 +83,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         coordination = new Coordination(parts.groupZero(), parts.boot(), parts.groupZero());
         leases = new Leases(parts.groupZero(), parts.boot());
         sequences = new Sequences(parts.groupZero(), parts.boot());
-        gateway = parts.gateway().completingOn(new CallbackThreads());
+        gateway = parts.gateway().completingOn(new CallbackThreads(parts.boundary()));
         shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
         transactionClient =
                 new TransactionClient(
@@ -93,12 +94,16 @@ public final class Quorate implements Cluster, AutoCloseable {
                                 this::group,
                                 factory,
                                 parts.serviceUpgrade(),
-                                this::version));
+                                this::version,
+                                parts.boundary().code()));
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
         metadata = new ClusterMetadata(parts.appliers(), queries);
         health =
                 new HealthMonitor(
-                        this, new NodeSampler(this, parts::replicas), parts.loadMeter().refused());
+                        this,
+                        new NodeSampler(this, parts::replicas),
+                        parts.loadMeter().refused(),
+                        parts.boundary()::failures);
         health.start();
     }
 
@@ -202,7 +207,8 @@ public final class Quorate implements Cluster, AutoCloseable {
     public Cluster completingOn(Executor executor) {
         Shards others =
                 new LocalShards(
-                        parts.gateway().completingOn(executor),
+                        parts.gateway()
+                                .completingOn(Callbacks.guarded(executor, parts.boundary().code())),
                         parts.view(),
                         parts.loadMeter(),
                         parts.transactions());
@@ -413,7 +419,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @return removes the listener
     public Runnable onDuration(NodeDurations.Operation operation, LongConsumer listener) {
-        return parts.durations(operation).listen(listener);
+        return parts.durations(operation).listen(listener, parts.boundary().code());
     }
 
     /// Statistics of the links to the other nodes, by node.
@@ -468,10 +474,17 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// Closes in order: hands over leadership (for `limits.drain` at most), refuses new requests,
     /// lets those in progress finish for half a second, ends the rest with an outcome, flushes the
     /// state machines and closes the journal.
+    ///
+    /// First it ends watches, listeners and appliers. It waits for their running calls, and for
+    /// running bodies and callbacks of requests, for 10 seconds in all.
     @Override
     public void close() {
+        long untilNanos = parts.boundary().closeDeadlineNanos();
+        parts.boundary().stopLoops(untilNanos);
+        long leftNanos = untilNanos - System.nanoTime();
         leases.close();
         coordination.close();
         parts.close();
+        parts.boundary().awaitTasks(System.nanoTime() + leftNanos);
     }
 }

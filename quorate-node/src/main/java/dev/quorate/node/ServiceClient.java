@@ -344,7 +344,9 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         }
         try {
             return answer(answer);
-        } catch (IllegalArgumentException malformed) {
+        } catch (RejectedException refused) {
+            throw refused;
+        } catch (Throwable malformed) {
             throw new ServiceFailedException(
                     "the answer of " + service + " cannot be decoded", malformed);
         }

@@ -92,7 +92,7 @@ public final class StateRestore {
                 throw new Failed("the groups did not all accept a restore; repeat it");
             }
             check.accept(owners);
-        } catch (RuntimeException refused) {
+        } catch (Throwable refused) {
             reopen(enter(restore.at(Stage.WITHDRAWING)));
             throw refused;
         }

@@ -5,6 +5,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
@@ -64,8 +65,9 @@ public final class SteppedNode implements Cluster {
         this.core = core;
         this.vshards = List.copyOf(vshards);
         tracker = new ViewTracker(cluster, self);
-        zero = new MetadataPort(tracker);
-        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "");
+        NodeBoundary boundary = new NodeBoundary(scheduler::nanos);
+        zero = new MetadataPort(tracker, boundary);
+        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "", boundary);
         zero.open(gateway);
         load = new LoadMeter(scheduler.nanos());
         transactions = new JobRunner(gateway, tracker, load, core);
@@ -133,7 +135,8 @@ public final class SteppedNode implements Cluster {
                         this::group,
                         machines,
                         ClientNode.Versions.ALL,
-                        this::version));
+                        this::version,
+                        gateway.boundary().code()));
     }
 
     /// Starts the queries of this node, once.
@@ -148,7 +151,11 @@ public final class SteppedNode implements Cluster {
     /// Starts the health monitor of this node, once, after its queries.
     public HealthMonitor startHealth(Function<MetadataView, NodeSample> samples) {
         HealthMonitor monitor =
-                new HealthMonitor(this, () -> samples.apply(zero.view()), load.refused());
+                new HealthMonitor(
+                        this,
+                        () -> samples.apply(zero.view()),
+                        load.refused(),
+                        gateway.boundary()::failures);
         monitor.start();
         return monitor;
     }

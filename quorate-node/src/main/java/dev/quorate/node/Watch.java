@@ -7,6 +7,8 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.boundary.CallbackLoop;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.service.Change;
 import dev.quorate.service.WatchCursor;
 import dev.quorate.service.WatchCursor.Step;
@@ -15,7 +17,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -24,6 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A stream of changes: each one once, in order, without gaps. It continues on another replica
 /// after a failure, follows its key to other groups, and ends only when it is closed, or when it
@@ -39,11 +42,14 @@ public final class Watch implements AutoCloseable {
     /// Any replica may answer, but not one that has been cut off.
     private static final ReadLevel ANY = new ReadLevel.Bounded(WAIT.toNanos() / 1_000);
 
+    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+
     private final Source source;
+    private final CallbackLoop loop;
     private final Consumer<Change> consumer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Scheduler scheduler;
-    private volatile Runnable stop = () -> {};
+
     private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
     private volatile Position position;
     private volatile boolean closed;
@@ -100,6 +106,7 @@ public final class Watch implements AutoCloseable {
 
     private Watch(Source source, Position after, Consumer<Change> consumer, Scheduler scheduler) {
         this.source = source;
+        loop = new CallbackLoop(NodeBoundary.of(source), "the consumer of a watch");
         this.consumer = consumer;
         position = after;
         this.scheduler = scheduler;
@@ -134,7 +141,12 @@ public final class Watch implements AutoCloseable {
             LongFunction<Bytes> inLog,
             BooleanSupplier follows,
             Function<WatchRequest, Bytes> inAnyLog)
-            implements Source {
+            implements Source, NodeBoundary.Owner {
+        @Override
+        public NodeBoundary boundary() {
+            return NodeBoundary.of(shards);
+        }
+
         @Override
         public long epoch() {
             return shards.epochOf(vshard);
@@ -173,19 +185,26 @@ public final class Watch implements AutoCloseable {
     /// Starts to watch after a position.
     public static Watch start(Source source, Position after, Consumer<Change> consumer) {
         Watch watch = new Watch(source, after, consumer, Scheduler.system());
-        Thread thread = Thread.ofVirtual().name("quorate-watch").unstarted(watch::run);
-        watch.stop = thread::interrupt;
-        thread.start();
+        watch.loop.start(
+                "quorate-watch",
+                watch::run,
+                failure -> {
+                    if (failure instanceof CompactedException
+                            || failure instanceof RejectedException) {
+                        LOG.warn("Watch ended at {}: {}", watch.position, failure.getMessage());
+                    }
+                    watch.end(failure);
+                });
         return watch;
     }
 
     /// Watches the changes after an index with the threads and the time of a scheduler. Closing
-    /// does not interrupt the consumer.
+    /// neither waits for the consumer nor interrupts it.
     public static Watch start(
             Source source, long after, Consumer<Change> consumer, Scheduler scheduler) {
         Watch watch = new Watch(source, new Position(source.epoch(), after), consumer, scheduler);
-        watch.stop = () -> watch.inFlight.cancel(false);
-        scheduler.after(0, () -> scheduler.spawn(watch::run));
+
+        scheduler.after(0, () -> scheduler.spawn(() -> watch.loop.run(watch::run, watch::end)));
         return watch;
     }
 
@@ -205,28 +224,27 @@ public final class Watch implements AutoCloseable {
     }
 
     /// Ends the watch; the consumer is not called again after it has returned, except for the
-    /// remaining commands of a service's transaction: a [Position] cannot lie between them.
+    /// remaining commands of a service's transaction: a [Position] cannot lie between them. Waits
+    /// up to 10 seconds for a running call on another thread, and then interrupts it.
     @Override
     public void close() {
         closed = true;
-        stop.run();
+        loop.close();
+        inFlight.cancel(false);
     }
 
-    private void run() {
-        try {
-            WatchCursor cursor = new WatchCursor(position.epoch(), position.index());
-            while (!closed) {
-                execute(cursor.next(source.epoch(), source.canFollow()), cursor);
-            }
+    private void run() throws InterruptedException {
+        WatchCursor cursor = new WatchCursor(position.epoch(), position.index());
+        while (!loop.isStopped()) {
+            execute(cursor.next(source.epoch(), source.canFollow()), cursor);
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        if (closed || (failure == null && !loop.isStopped())) {
             ended.complete(null);
-        } catch (InterruptedException | CancellationException _) {
-            ended.complete(null);
-        } catch (RuntimeException | Error failure) {
-            if (closed) {
-                ended.complete(null);
-            } else {
-                ended.completeExceptionally(failure);
-            }
+        } else {
+            ended.completeExceptionally(failure == null ? stopping() : failure);
         }
     }
 
@@ -236,15 +254,10 @@ public final class Watch implements AutoCloseable {
                 Outcome outcome = send(ask);
                 execute(cursor.replied(ask, outcome, source.epoch()), cursor);
             }
-            case Step.Deliver changes -> deliver(changes);
+            case Step.Deliver changes -> loop.call(() -> deliver(changes));
             case Step.Pause(long nanos) -> {
                 if (!source.isOpen()) {
-                    throw new RejectedException(
-                            new Rejected(
-                                    Code.STOPPING,
-                                    Retry.LATER,
-                                    /* leader= */ null,
-                                    "this node is stopping"));
+                    throw stopping();
                 }
                 scheduler.sleep(nanos);
             }
@@ -252,6 +265,12 @@ public final class Watch implements AutoCloseable {
             case Step.Moved() -> throw CompactedException.moved();
             case Step.Refused(Rejected refusal) -> throw new RejectedException(refusal);
         }
+    }
+
+    private static RejectedException stopping() {
+        return new RejectedException(
+                new Rejected(
+                        Code.STOPPING, Retry.LATER, /* leader= */ null, "this node is stopping"));
     }
 
     private Outcome send(Step.Ask ask) throws InterruptedException {
@@ -281,10 +300,11 @@ public final class Watch implements AutoCloseable {
         Change previous = null;
         for (Change change : next.changes()) {
             position = new Position(next.epoch(), change.index() - 1);
-            if (closed && !isSameTransaction(previous, change)) {
+            if (loop.isStopped() && !isSameTransaction(previous, change)) {
                 return;
             }
             consumer.accept(change);
+            loop.requireNoInterrupt();
             previous = change;
         }
         position = new Position(next.epoch(), next.upTo());

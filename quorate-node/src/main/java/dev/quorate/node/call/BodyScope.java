@@ -60,7 +60,7 @@ final class BodyScope {
         } catch (CommandRefused refused) {
             throwIfAborted();
             throw refusal(refused);
-        } catch (RuntimeException failure) {
+        } catch (Throwable failure) {
             throwIfAborted();
             throw failure;
         } finally {

@@ -1,6 +1,8 @@
 package dev.quorate.node.call;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.UnknownException;
@@ -9,6 +11,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -28,7 +31,8 @@ public record ClientNode(
         Function<GroupId, ReplicatedGroup> groups,
         StateMachineFactory machines,
         Versions versions,
-        IntSupplier clusterVersion) {
+        IntSupplier clusterVersion,
+        UserCode code) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).
     public interface Versions {
         /// For clusters whose nodes all run the same program.
@@ -52,6 +56,24 @@ public record ClientNode(
         void awaitActive(String service, int version, Duration limit);
     }
 
+    /// Reports the exception of a body's valid run, unless it is an ordinary outcome.
+    void bodyFailed(String place, Throwable failure) {
+        if (!(failure instanceof RejectedException
+                || failure instanceof UnknownException
+                || failure instanceof CancellationException)) {
+            code.failed(place, failure);
+        }
+    }
+
+    /// Throws a failure of another thread; only a checked one needs a wrapper.
+    static RuntimeException rethrow(Throwable failure) {
+        switch (failure) {
+            case RuntimeException cause -> throw cause;
+            case Error cause -> throw cause;
+            default -> throw new CompletionException(failure);
+        }
+    }
+
     Duration until(long endNanos) {
         return Duration.ofNanos(Math.max(1, endNanos - scheduler.nanos()));
     }
@@ -72,11 +94,7 @@ public record ClientNode(
             result.cancel(false);
             throw late.get();
         } catch (ExecutionException | CompletionException failure) {
-            switch (Objects.requireNonNull(failure.getCause())) {
-                case RuntimeException cause -> throw cause;
-                case Error cause -> throw cause;
-                case Throwable cause -> throw new CompletionException(cause);
-            }
+            throw rethrow(Objects.requireNonNull(failure.getCause()));
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +109,12 @@ final class OpenTransaction implements Transaction {
         }
         try {
             return service.answers().decode(answer);
-        } catch (IllegalArgumentException malformed) {
-            throw scope.abort(malformed); // the command is applied, so the body must not continue
+        } catch (Throwable failure) {
+            // the command is applied, so the body must not continue
+            throw scope.abort(
+                    failure instanceof RuntimeException unchecked
+                            ? unchecked
+                            : new CompletionException(failure));
         }
     }
 

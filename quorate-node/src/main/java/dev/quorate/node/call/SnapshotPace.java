@@ -9,7 +9,7 @@ final class SnapshotPace {
     /// wait, such as for an election, has not stopped writers.
     private static final long GRANT_NANOS = 250_000_000;
 
-    private static final long GRANT_NANOS_MAX = 3_000_000_000L;
+    private static final long GRANT_NANOS_MAX = 4_000_000_000L;
 
     private final long sinceNanos;
     private long grantNanos = GRANT_NANOS;

@@ -10,18 +10,32 @@ import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the snapshots of a node, one at a time and with pauses. Each serves all callers that wait
-/// when it has its locks. Thread-safe.
+/// when it has its locks. A slow body moves to a queue of its own, together with later calls of the
+/// same code, so that other callers wait neither for its retries nor for its pause (ADR 67).
+/// Thread-safe.
 public final class SnapshotQueue {
     /// Further callers wait for the next snapshot: many bodies together would outlast the locks, in
     /// every attempt.
     private static final long SERVING_NANOS_MAX = 50_000_000;
+
+    /// A body that holds the locks for this long is slow.
+    private static final long SLOW_NANOS = 200_000_000;
+
+    /// Longest pause for quick bodies: it can only result from faults or from many nodes.
+    private static final long SHARED_PAUSE_NANOS_MAX = 5_000_000_000L;
+
+    private static final String PLACE = "a snapshot body";
 
     private final ClientNode node;
 
@@ -30,11 +44,29 @@ public final class SnapshotQueue {
 
     // guarded by this
     private final List<Caller<?>> waiting = new ArrayList<>();
-    private boolean isBusy;
-    private long nextNanos;
+    private final Schedule shared = new Schedule();
+    private final Map<Class<?>, Schedule> slowBodies = new HashMap<>();
     private @Nullable SharedSnapshot recent;
     // the highest age that a caller has accepted
     private long keepNanos;
+
+    /// When the next snapshot for some of the callers may begin.
+    private static final class Schedule {
+        boolean isBusy;
+        long nextNanos;
+    }
+
+    /// One snapshot over all its runs. Guarded by the queue.
+    private static final class Taking {
+        final SnapshotPace pace;
+        Schedule schedule;
+        boolean hasEnded;
+
+        Taking(Schedule schedule, long nowNanos) {
+            this.schedule = schedule;
+            pace = new SnapshotPace(nowNanos);
+        }
+    }
 
     /// The result of a body, or the way to it on the caller's thread.
     ///
@@ -43,12 +75,12 @@ public final class SnapshotQueue {
             SharedSnapshot snapshot, Supplier<R> result) {}
 
     /// @param deliveries complete the callers, once the run is confirmed
-    private record Taken(SharedSnapshot snapshot, List<Runnable> deliveries) {}
+    private record Taken(SharedSnapshot snapshot, Map<Caller<?>, Runnable> deliveries) {}
 
     /// Creates the queue of a node.
     public SnapshotQueue(ClientNode node) {
         this.node = node;
-        nextNanos = node.scheduler().nanos();
+        shared.nextNanos = node.scheduler().nanos();
     }
 
     /// See [dev.quorate.node.TransactionClient#snapshot].
@@ -86,6 +118,9 @@ public final class SnapshotQueue {
                 version.await(node, endNanos);
             } catch (RunDiscarded _) {
                 // a view was lost, or the recent snapshot lacks a reply
+            } catch (Throwable failure) {
+                node.bodyFailed(PLACE, failure);
+                throw failure;
             } finally {
                 var _ = caller.served.thenAccept(served -> served.snapshot().release());
             }
@@ -108,33 +143,60 @@ public final class SnapshotQueue {
     }
 
     private synchronized void enqueue(Caller<?> caller) {
+        Schedule schedule = scheduleOf(caller);
+        if (!schedule.equals(shared) && schedule.nextNanos - caller.endNanos >= 0) {
+            throw BodyScope.rejection(
+                    Outcome.Code.TIMEOUT,
+                    "no snapshot within the deadline: this body was slow, and pauses for another %d ms; compute outside of it, or raise the deadline"
+                            .formatted(node.until(schedule.nextNanos).toMillis()));
+        }
         waiting.add(caller);
-        if (!isBusy) {
-            planNext();
+        if (!schedule.isBusy) {
+            planNext(schedule);
         }
     }
 
-    private synchronized List<Caller<?>> callers() {
+    private synchronized Schedule scheduleOf(Caller<?> caller) {
+        return slowBodies.getOrDefault(caller.body.getClass(), shared);
+    }
+
+    private synchronized boolean serves(Taking taking, Caller<?> caller) {
+        return !taking.hasEnded && scheduleOf(caller).equals(taking.schedule);
+    }
+
+    private synchronized List<Caller<?>> callers(Schedule schedule) {
         waiting.removeIf(caller -> caller.served.isDone());
-        return List.copyOf(waiting);
+        return waiting.stream().filter(caller -> scheduleOf(caller).equals(schedule)).toList();
     }
 
-    private synchronized void planNext() {
-        isBusy = !callers().isEmpty();
-        if (isBusy) {
-            node.scheduler().after(Math.max(0, nextNanos - node.scheduler().nanos()), this::begin);
+    private synchronized List<Caller<?>> callers(Taking taking) {
+        return callers(taking.schedule);
+    }
+
+    /// The schedule of a slow body is busy until it has paused and has no caller.
+    private synchronized void planNext(Schedule schedule) {
+        schedule.isBusy = !schedule.equals(shared) || !callers(schedule).isEmpty();
+        if (schedule.isBusy) {
+            node.scheduler()
+                    .after(
+                            Math.max(0, schedule.nextNanos - node.scheduler().nanos()),
+                            () -> begin(schedule));
         }
     }
 
-    private void begin() {
-        List<Caller<?>> first = callers();
-        if (first.isEmpty()) {
-            planNext();
-            return;
+    private void begin(Schedule schedule) {
+        List<Caller<?>> first;
+        synchronized (this) {
+            first = callers(schedule);
+            if (first.isEmpty()) {
+                schedule.isBusy = false;
+                slowBodies.values().remove(schedule);
+                return;
+            }
         }
         Duration limit =
                 Collections.max(first.stream().map(caller -> node.until(caller.endNanos)).toList());
-        SnapshotPace pace = new SnapshotPace(node.scheduler().nanos());
+        Taking taking = new Taking(schedule, node.scheduler().nanos());
         TransactionJob<KeyWorkspace, Taken> job =
                 new TransactionJob<>(
                         TransactionJob.Mode.SNAPSHOT,
@@ -142,50 +204,73 @@ public final class SnapshotQueue {
                         SlotSet.ALL,
                         List.of(),
                         KeyWorkspace::new,
-                        run -> take(run.access(), pace),
+                        run -> take(run.access(), taking),
                         limit);
         var _ =
                 node.runner()
                         .run(job)
                         .whenComplete((taken, failure) -> {
                             if (failure == null) {
-                                deliver(taken);
+                                deliver(taking, taken);
                             } else {
-                                first.forEach(
-                                        caller -> caller.served.completeExceptionally(failure));
+                                first.stream()
+                                        .filter(caller -> serves(taking, caller))
+                                        .forEach(caller ->
+                                                caller.served.completeExceptionally(failure));
                             }
-                            pause(pace);
+                            pause(taking);
                         });
     }
 
     /// Runs under the locks. The views of a run that is discarded expire.
-    private Taken take(SlotAccess locked, SnapshotPace pace) {
+    private Taken take(SlotAccess locked, Taking taking) {
         long sinceNanos = node.scheduler().nanos();
+        AtomicReference<@Nullable Caller<?>> running = new AtomicReference<>();
         try {
             SharedSnapshot snapshot = new SharedSnapshot(node, locked);
             snapshot.announce(count -> nodes = count);
             long servingNanos = node.scheduler().nanos();
-            List<Runnable> deliveries = new ArrayList<>();
-            for (Caller<?> caller : callers()) {
+            node.scheduler().after(SLOW_NANOS, () -> separate(taking, running.get()));
+            Map<Caller<?>, Runnable> deliveries = new LinkedHashMap<>();
+            for (Caller<?> caller : callers(taking)) {
                 if (deliveries.isEmpty()
                         || node.scheduler().nanos() - servingNanos < SERVING_NANOS_MAX) {
-                    deliveries.add(caller.serve(snapshot, locked));
+                    running.set(caller);
+                    deliveries.put(caller, caller.serve(snapshot, locked));
                 }
             }
             return new Taken(snapshot, deliveries);
         } finally {
-            pace.ran(node.scheduler().nanos() - sinceNanos);
+            running.set(null);
+            taking.pace.ran(node.scheduler().nanos() - sinceNanos);
         }
     }
 
-    private synchronized void deliver(Taken taken) {
+    /// Leaves a snapshot to the body that still runs, if there is one. The other callers get a new
+    /// snapshot.
+    private synchronized void separate(Taking taking, @Nullable Caller<?> slow) {
+        if (slow != null && taking.schedule.equals(shared) && serves(taking, slow)) {
+            taking.schedule = new Schedule();
+            taking.schedule.isBusy = true;
+            taking.schedule.nextNanos = node.scheduler().nanos();
+            slowBodies.put(slow.body.getClass(), taking.schedule);
+            planNext(shared);
+        }
+    }
+
+    private synchronized void deliver(Taking taking, Taken taken) {
         SharedSnapshot snapshot = taken.snapshot();
         snapshot.keepOpen();
         if (recent != null) {
             recent.release();
         }
         recent = snapshot;
-        taken.deliveries().forEach(Runnable::run);
+        taken.deliveries()
+                .forEach((caller, delivery) -> {
+                    if (serves(taking, caller)) {
+                        delivery.run();
+                    }
+                });
         long takenNanos = snapshot.takenNanos();
         node.scheduler().after(keepNanos, () -> forget(takenNanos));
     }
@@ -197,9 +282,17 @@ public final class SnapshotQueue {
         }
     }
 
-    private synchronized void pause(SnapshotPace pace) {
-        nextNanos = pace.nextNanos(node.scheduler().nanos(), nodes);
-        planNext();
+    private synchronized void pause(Taking taking) {
+        long now = node.scheduler().nanos();
+        long pauseNanos = taking.pace.nextNanos(now, nodes) - now;
+        Schedule schedule = taking.schedule;
+        schedule.nextNanos =
+                now
+                        + (schedule.equals(shared)
+                                ? Math.min(pauseNanos, SHARED_PAUSE_NANOS_MAX)
+                                : pauseNanos);
+        taking.hasEnded = true;
+        planNext(schedule);
     }
 
     private final class Caller<R extends @Nullable Object> {
@@ -237,22 +330,29 @@ public final class SnapshotQueue {
         }
 
         private Supplier<R> underLocks(SharedSnapshot snapshot, SlotAccess locked) {
-            try {
-                R result =
-                        new OpenSnapshot(
-                                        node,
-                                        (slots, query) -> snapshot.readLocked(locked, slots, query),
-                                        () -> 0,
-                                        snapshot.owners())
-                                .run(body);
-                return () -> result;
-            } catch (RunDiscarded lost) {
-                throw lost;
-            } catch (RuntimeException | Error failure) {
-                return () -> {
-                    throw failure;
-                };
-            }
+            return node.code()
+                    .<Supplier<R>>call(
+                            PLACE,
+                            () -> {
+                                R result =
+                                        new OpenSnapshot(
+                                                        node,
+                                                        (slots, query) ->
+                                                                snapshot.readLocked(
+                                                                        locked, slots, query),
+                                                        () -> 0,
+                                                        snapshot.owners())
+                                                .run(body);
+                                return () -> result;
+                            },
+                            failure -> {
+                                if (failure instanceof RunDiscarded lost) {
+                                    throw lost;
+                                }
+                                return () -> {
+                                    throw ClientNode.rethrow(failure);
+                                };
+                            });
         }
     }
 }

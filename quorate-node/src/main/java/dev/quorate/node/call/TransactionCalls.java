@@ -229,7 +229,10 @@ public final class TransactionCalls {
                             // another body of the run may have caused it
                             case UnloadableState _ when mode == TransactionJob.Mode.SHARED ->
                                     submit(TransactionJob.Mode.ALONE);
-                            default -> result.completeExceptionally(failure);
+                            default -> {
+                                node.bodyFailed("a transaction body", failure);
+                                result.completeExceptionally(failure);
+                            }
                         }
                     });
         }

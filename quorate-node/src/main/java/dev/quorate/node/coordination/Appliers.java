@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.feed.ApplierCursor;
 import dev.quorate.feed.Delivery;
@@ -8,11 +9,12 @@ import dev.quorate.metadata.InstallUnsupported;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.UnknownException;
+import dev.quorate.node.boundary.CallbackLoop;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -33,7 +35,7 @@ public final class Appliers {
     private final GroupZero zero;
     private final LongSupplier nanos;
     private final MetadataBacklog backlog = new MetadataBacklog();
-    private final Map<Feed, Subscription> feeds = new LinkedHashMap<>();
+    private final Set<Feed> feeds = new LinkedHashSet<>();
     private final boolean polls;
     private boolean isClosed;
 
@@ -68,16 +70,17 @@ public final class Appliers {
 
     /// Which applier has failed or stalled; empty if none has. Logs each stall once.
     public synchronized String trouble() {
-        return feeds.keySet().stream()
+        return feeds.stream()
                 .map(Feed::trouble)
                 .filter(one -> !one.isEmpty())
                 .collect(Collectors.joining("; "));
     }
 
-    /// Ends all subscriptions.
+    /// Ends all subscriptions. The node has waited for running appliers before.
     public synchronized void close() {
         isClosed = true;
-        List.copyOf(feeds.values()).forEach(Subscription::close);
+        feeds.forEach(feed -> feed.loop.stop());
+        feeds.clear();
     }
 
     synchronized MetadataView view() {
@@ -97,7 +100,7 @@ public final class Appliers {
     synchronized boolean haveApplied(long index) {
         return Math.min(index(), zero.view().index()) >= index
                 && !feeds.isEmpty()
-                && feeds.keySet().stream().allMatch(feed -> feed.hasApplied(index));
+                && feeds.stream().allMatch(feed -> feed.hasApplied(index));
     }
 
     /// See [ClusterMetadata#awaitApplied].
@@ -107,7 +110,7 @@ public final class Appliers {
                 throw new UnknownException(
                         "the node has stopped before entry " + index + " was applied");
             }
-            for (Feed feed : feeds.keySet()) {
+            for (Feed feed : feeds) {
                 if (!feed.failure.isEmpty() && !feed.hasApplied(index)) {
                     throw new IllegalStateException(feed.failure);
                 }
@@ -125,12 +128,12 @@ public final class Appliers {
     synchronized Subscription start(
             String kind, MetadataApplier applier, long after, Source source) {
         Feed feed = new Feed(kind, applier, new ApplierCursor(after), source);
-        feeds.keySet().removeIf(old -> old.applier.equals(applier) && !old.failure.isEmpty());
-        Subscription subscription = Subscription.start("quorate-" + kind, feed::run);
-        feeds.put(feed, subscription);
+        feeds.removeIf(old -> old.applier.equals(applier) && !old.failure.isEmpty());
+        Subscription subscription = Subscription.start("quorate-" + kind, feed.loop, feed::run);
+        feeds.add(feed);
         subscription.onClose(() -> remove(feed));
         if (isClosed) {
-            subscription.close();
+            close();
         }
         return subscription;
     }
@@ -140,7 +143,7 @@ public final class Appliers {
     }
 
     private synchronized boolean isOpen(Feed feed) {
-        return feeds.containsKey(feed);
+        return feeds.contains(feed) && !feed.loop.isStopped();
     }
 
     private synchronized long index() {
@@ -159,6 +162,7 @@ public final class Appliers {
         private final MetadataApplier applier;
         private final ApplierCursor cursor;
         private final Source source;
+        private final CallbackLoop loop;
         private volatile String failure = "";
         private boolean wasStalled;
 
@@ -167,9 +171,10 @@ public final class Appliers {
             this.applier = applier;
             this.cursor = cursor;
             this.source = source;
+            loop = new CallbackLoop(NodeBoundary.of(zero), name);
         }
 
-        void run() {
+        void run() throws InterruptedException {
             try {
                 while (isOpen(this)) {
                     if (Thread.interrupted()) {
@@ -178,7 +183,7 @@ public final class Appliers {
                     long seen = index();
                     Delivery next = source.after(cursor.position());
                     if (next != null) {
-                        deliver(next);
+                        loop.call(() -> deliver(next));
                     } else if (cursor.position() > seen) {
                         requireCommitted();
                     } else {
@@ -189,7 +194,7 @@ public final class Appliers {
                 if (isOpen(this)) {
                     failure =
                             "%s failed after entry %d and gets no more entries until it is registered again: %s"
-                                    .formatted(name, cursor.position(), thrown);
+                                    .formatted(name, cursor.position(), UserCode.describe(thrown));
                     LOG.error("Applier stopped: {}", failure);
                     switch (thrown) {
                         case RuntimeException unchecked -> throw unchecked;
@@ -197,6 +202,7 @@ public final class Appliers {
                         default -> throw new IllegalStateException(failure, thrown);
                     }
                 }
+                throw thrown;
             }
         }
 

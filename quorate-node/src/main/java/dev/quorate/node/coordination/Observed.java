@@ -1,5 +1,7 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.node.boundary.CallbackLoop;
+import dev.quorate.node.boundary.NodeBoundary;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -39,17 +41,19 @@ public final class Observed<T> {
     /// @param listener may block; the first call's `before` is the value at the time of this call
     public Subscription listen(BiConsumer<? super T, ? super T> listener) {
         T first = now();
-        return Subscription.start("quorate-listener", () -> notify(first, listener));
+        CallbackLoop loop = new CallbackLoop(NodeBoundary.of(changes), "a listener");
+        return Subscription.start("quorate-listener", loop, () -> notify(loop, first, listener));
     }
 
-    private void notify(T first, BiConsumer<? super T, ? super T> listener)
+    private void notify(CallbackLoop loop, T first, BiConsumer<? super T, ? super T> listener)
             throws InterruptedException {
         T before = first;
         long seen = 0;
-        while (!Thread.currentThread().isInterrupted()) {
+        while (!loop.isStopped()) {
             T after = now();
             if (!after.equals(before)) {
-                listener.accept(before, after);
+                T old = before;
+                loop.call(() -> listener.accept(old, after));
                 before = after;
             }
             seen = changes.await(seen);

@@ -1,49 +1,35 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.node.boundary.CallbackLoop;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /// A listener that is called on a virtual thread of its own until the subscription is closed.
 public final class Subscription implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final Thread thread;
+    private final CallbackLoop loop;
 
-    /// What a subscription does until it is interrupted.
-    interface Loop {
-        void run() throws InterruptedException;
+    private Subscription(CallbackLoop loop) {
+        this.loop = loop;
     }
 
-    private Subscription(String name, Loop loop) {
-        thread =
-                Thread.ofVirtual()
-                        .name(name)
-                        .unstarted(() -> {
-                            try {
-                                loop.run();
-                                ended.complete(null);
-                            } catch (InterruptedException _) {
-                                ended.complete(null);
-                            } catch (RuntimeException | Error failure) {
-                                LOG.error(
-                                        "Subscription {} ended: its listener has failed",
-                                        name,
-                                        failure);
-                                ended.completeExceptionally(failure);
-                            }
-                        });
-    }
-
-    static Subscription start(String name, Loop loop) {
-        Subscription subscription = new Subscription(name, loop);
-        subscription.thread.start();
+    static Subscription start(String name, CallbackLoop loop, CallbackLoop.Body body) {
+        Subscription subscription = new Subscription(loop);
+        loop.start(name, body, subscription::end);
         return subscription;
     }
 
-    /// Runs an action when the subscription is closed, before its thread is interrupted.
+    private void end(@Nullable Throwable failure) {
+        if (failure == null || loop.isStopped()) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(failure);
+        }
+    }
+
+    /// Runs an action when the subscription is closed, before its loop stops.
     void onClose(Runnable action) {
         var _ = closed.thenRun(action);
     }
@@ -53,10 +39,11 @@ public final class Subscription implements AutoCloseable {
         return ended.copy();
     }
 
-    /// Ends the subscription. A call of the listener that is running is interrupted.
+    /// Ends the subscription. Waits up to 10 seconds for a running call of the listener, and then
+    /// interrupts it. The listener itself may call this method, which then does not wait.
     @Override
     public void close() {
         closed.complete(null);
-        thread.interrupt();
+        loop.close();
     }
 }

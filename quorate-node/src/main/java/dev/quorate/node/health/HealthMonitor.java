@@ -39,6 +39,7 @@ public final class HealthMonitor {
     private final Scheduler scheduler;
     private final Supplier<NodeSample> samples;
     private final RefusedShards refused;
+    private final Supplier<List<String>> failures;
     private final long startedNanos;
     private final Symptoms symptoms = new Symptoms();
     private final Operation operation = new Operation();
@@ -75,7 +76,14 @@ public final class HealthMonitor {
     }
 
     /// Creates the monitor of a node whose queries have started.
-    public HealthMonitor(Cluster cluster, Supplier<NodeSample> samples, RefusedShards refused) {
+    ///
+    /// @param failures the recent ones of the application's code
+    public HealthMonitor(
+            Cluster cluster,
+            Supplier<NodeSample> samples,
+            RefusedShards refused,
+            Supplier<List<String>> failures) {
+        this.failures = failures;
         this.cluster = cluster;
         this.samples = samples;
         this.refused = refused;
@@ -138,7 +146,8 @@ public final class HealthMonitor {
                                         one.cause()))
                         .toList(),
                 StuckTransactions.waits(sample.locks(), view.groupOfVShard()),
-                facts.with(sample.certificates()));
+                facts.with(sample.certificates()),
+                failures.get());
     }
 
     /// The problems of the cluster, at most three seconds old. Blocks for two seconds if a linked

@@ -5,12 +5,14 @@ import dev.quorate.raft.RaftEffect;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// What one node reports about itself, as JSON over the links. Components may be added.
 ///
 /// @param troubles of the node and its subsystems
 /// @param refusals vShards whose requests have been failing on this node
 /// @param waits transactions in the groups that it leads, which another group keeps from ending
+/// @param failures recent ones of the application's code; null from older releases
 public record HealthReport(
         long node,
         String state,
@@ -20,7 +22,8 @@ public record HealthReport(
         List<Symptoms.Lasting> symptoms,
         List<Refusal> refusals,
         List<StuckTransactions.Wait> waits,
-        HostFacts host) {
+        HostFacts host,
+        @Nullable List<String> failures) {
     /// A replica on the node.
     ///
     /// @param voters nodes, according to its log

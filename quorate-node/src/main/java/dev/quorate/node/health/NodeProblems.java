@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -59,6 +60,7 @@ final class NodeProblems {
         }
         for (HealthReport report : evidence.reports()) {
             addOwn(evidence, report, all);
+            addFailures(report, all);
             if (report.host().stalledMillis() >= STALLED_MILLIS) {
                 all.add(stall(report));
             }
@@ -124,6 +126,17 @@ final class NodeProblems {
                                             free / 1e9),
                                     "Free some space, or enlarge the disk.")
                             .criticalIf(free < FREE_BYTES_MIN / 10));
+        }
+    }
+
+    private static void addFailures(HealthReport report, List<Problem> all) {
+        for (String failure : Objects.requireNonNullElse(report.failures(), List.<String>of())) {
+            all.add(
+                    Kind.APPLICATION_FAILED.warning(
+                            report.id(),
+                            "The application's code has failed on node %d. %s."
+                                    .formatted(report.node(), failure),
+                            "Correct the program; the node's log has the stack trace."));
         }
     }
 

@@ -35,6 +35,7 @@ public record Problem(
         TRANSACTIONS_IN_DOUBT,
         DISK_LOW,
         WRITES_STALLED,
+        APPLICATION_FAILED,
         CERTIFICATE_EXPIRES,
         SECURITY_DIFFERS,
         BUILDS_DIFFER,

@@ -121,7 +121,7 @@ final class GroupRead implements ViewBorrower {
         try {
             task.budget.check();
             result = operation.run(needsMachine() ? state : state.machine(), readable, task.budget);
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             Outcome.Rejected cause =
                     failure instanceof GoneBack
                             ? SharedView.revoked().outcome()
@@ -149,7 +149,12 @@ final class GroupRead implements ViewBorrower {
     void whenReady(Runnable action) {
         SharedView lent = view();
         if (lent != null && lent.view() instanceof DelayedView delayed) {
-            delayed.whenReady(() -> task.host.onLane(action));
+            task.host
+                    .code()
+                    .run(
+                            "a view",
+                            () -> delayed.whenReady(() -> task.host.onLane(action)),
+                            failure -> task.fail(task.host.outcomeOf(failure)));
         } else {
             action.run();
         }

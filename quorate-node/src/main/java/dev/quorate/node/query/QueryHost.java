@@ -1,6 +1,7 @@
 package dev.quorate.node.query;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.CallFrame;
 import dev.quorate.gather.HedgePolicy;
@@ -25,13 +26,12 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The queries of one node: those that it coordinates, and its work for any coordinator.
 /// Thread-safe.
 public final class QueryHost {
-    private static final Logger LOG = LoggerFactory.getLogger(QueryHost.class);
+    /// Names registered functions in reports.
+    static final String PLACE = "a query function";
 
     final QueryPorts ports;
     final RequestGateway gateway;
@@ -217,6 +217,11 @@ public final class QueryHost {
         return gateway.scheduler();
     }
 
+    /// Calls the application's code.
+    public UserCode code() {
+        return gateway.boundary().code();
+    }
+
     long nextId() {
         return lastId.incrementAndGet();
     }
@@ -239,10 +244,11 @@ public final class QueryHost {
                             Outcome.Code.INVALID, String.valueOf(failure.getMessage()))
                     .outcome();
         }
-        LOG.warn("Query failed in a registered function", failure);
+        code().accept("Query failed in a registered function", failure);
         return QueryFailure.permanent(
                         Outcome.Code.QUERY_FAILED,
-                        "the query threw %s on %s; see its log".formatted(failure, view().self()))
+                        "the query threw %s on %s; see its log"
+                                .formatted(UserCode.describe(failure), view().self()))
                 .outcome();
     }
 }

@@ -88,16 +88,19 @@ abstract class QueryTask {
         host.ports
                 .threads()
                 .execute(() -> {
-                    Runnable next;
-                    try {
-                        budget.check();
-                        T result = work.get();
-                        next = () -> then.accept(result);
-                    } catch (RuntimeException | Error thrown) {
-                        Outcome.Rejected cause = host.outcomeOf(thrown);
-                        next = () -> fail(cause);
-                    }
-                    Runnable ending = next;
+                    Runnable ending =
+                            host.code()
+                                    .<Runnable>call(
+                                            QueryHost.PLACE,
+                                            () -> {
+                                                budget.check();
+                                                T result = work.get();
+                                                return () -> then.accept(result);
+                                            },
+                                            thrown -> {
+                                                Outcome.Rejected cause = host.outcomeOf(thrown);
+                                                return () -> fail(cause);
+                                            });
                     host.onLane(() -> {
                         if (failure == null) {
                             ending.run();
@@ -151,7 +154,7 @@ abstract class QueryTask {
 
     private void release() {
         if (--users == 0) {
-            dispose();
+            host.code().run(QueryHost.PLACE, this::dispose);
             budget.close();
             if (parent != null) {
                 parent.children.remove(this);

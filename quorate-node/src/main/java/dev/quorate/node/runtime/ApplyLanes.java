@@ -1,6 +1,7 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.ForStateMachine;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.lane.CheckResources;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.LoggerFactory;
 
 /// The lanes that own the state machines. Each group has its own worker, and stays on the same
 /// lane.
@@ -48,6 +50,7 @@ public final class ApplyLanes {
     /// @param flushEvery interval at which applied commands are made durable
     /// @param announce runs after a series of completions
     public static ApplyLanes start(
+            UserCode code,
             StateMachineFactory factory,
             SnapshotExchange snapshots,
             StateStore states,
@@ -56,14 +59,14 @@ public final class ApplyLanes {
             Duration flushEvery,
             Completions completions,
             Runnable announce) {
-        LaneLog log = LaneLogger.of(StateMachineWorker.class);
+        LaneLog log = new LaneLogger(LoggerFactory.getLogger(StateMachineWorker.class), code);
         long everyNanos = flushEvery.toNanos();
         // nodes that start together should not flush together
         long firstNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(everyNanos);
         ApplyLanes all =
                 new ApplyLanes(
                         factory,
-                        new StoredSizes(factory, lanes),
+                        new StoredSizes(factory, lanes, code),
                         new MachineWorkers(
                                 factory,
                                 snapshots,

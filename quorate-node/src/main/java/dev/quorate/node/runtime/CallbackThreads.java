@@ -1,5 +1,6 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.node.boundary.NodeBoundary;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -15,6 +16,12 @@ public final class CallbackThreads implements Executor {
     /// Whether a thread was started that has not taken a task yet.
     private final AtomicBoolean hasSpare = new AtomicBoolean();
 
+    private final NodeBoundary boundary;
+
+    public CallbackThreads(NodeBoundary boundary) {
+        this.boundary = boundary;
+    }
+
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -23,7 +30,7 @@ public final class CallbackThreads implements Executor {
 
     private void startSpare() {
         if (!hasSpare.get() && hasSpare.compareAndSet(false, true)) {
-            Callbacks.VIRTUAL.execute(this::work);
+            Callbacks.VIRTUAL.execute(() -> boundary.track(this::work));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.boundary.UserCode;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -11,13 +12,19 @@ public final class Callbacks {
 
     private Callbacks() {}
 
-    /// Runs a task on the executor, or on a virtual thread if the executor refuses it: a request
+    /// Runs tasks on an application's executor, or on a virtual thread if that throws: a request
     /// must be answered even if its caller has shut down the executor.
-    static void run(Executor executor, Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException _) {
-            VIRTUAL.execute(task);
-        }
+    public static Executor guarded(Executor executor, UserCode code) {
+        String place = "the executor of completingOn";
+        return task ->
+                code.run(
+                        place,
+                        () -> executor.execute(task),
+                        failure -> {
+                            if (!(failure instanceof RejectedExecutionException)) {
+                                code.failed(place, failure);
+                            }
+                            VIRTUAL.execute(task);
+                        });
     }
 }

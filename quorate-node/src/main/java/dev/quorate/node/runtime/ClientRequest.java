@@ -50,7 +50,7 @@ public record ClientRequest(
 
     /// Completes the future with the outcome.
     public void answer(Outcome outcome) {
-        Callbacks.run(callbacks, () -> reply.complete(outcome));
+        callbacks.execute(() -> reply.complete(outcome));
     }
 
     /// Rejects a request that the core has not received.

@@ -1,5 +1,6 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.NodeDurations;
 import dev.quorate.node.NodeDurations.Histogram;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
-import org.slf4j.LoggerFactory;
 
 /// Counts durations in the buckets of [NodeDurations]. One thread records, without locks or atomic
 /// additions; any thread reads.
@@ -21,10 +21,25 @@ public final class DurationRecorder {
 
     private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
 
-    /// Adds a listener, and returns what removes it.
-    public Runnable listen(LongConsumer listener) {
-        listeners.add(listener);
-        return () -> listeners.remove(listener);
+    /// Adds a listener, and returns what removes it. An exception removes it, too.
+    public Runnable listen(LongConsumer listener, UserCode code) {
+        String place = "a listener for durations";
+        LongConsumer guarded =
+                new LongConsumer() {
+                    @Override
+                    public void accept(long nanos) {
+                        code.run(
+                                place,
+                                () -> listener.accept(nanos),
+                                failure -> {
+                                    listeners.remove(this);
+                                    code.accept(
+                                            "Removed " + place + " after an exception", failure);
+                                });
+                    }
+                };
+        listeners.add(guarded);
+        return () -> listeners.remove(guarded);
     }
 
     void record(long nanos) {
@@ -35,18 +50,7 @@ public final class DurationRecorder {
         counts.setRelease(bucket, counts.getPlain(bucket) + 1);
         sumNanos.setRelease(sumNanos.getPlain() + nanos);
         for (LongConsumer listener : listeners) {
-            pass(nanos, listener);
-        }
-    }
-
-    private void pass(long nanos, LongConsumer listener) {
-        try {
             listener.accept(nanos);
-        } catch (RuntimeException failure) {
-            // an application's metrics must not end the reactor or the journal
-            listeners.remove(listener);
-            LoggerFactory.getLogger(DurationRecorder.class)
-                    .warn("Removed a listener for durations: it has failed", failure);
         }
     }
 

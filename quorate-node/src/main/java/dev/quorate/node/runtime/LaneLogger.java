@@ -1,14 +1,16 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.lane.LaneLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The log of a lane's worker, under the name of its class.
-public record LaneLogger(Logger log) implements LaneLog {
+public record LaneLogger(Logger log, UserCode userCode) implements LaneLog {
     public static LaneLogger of(Class<?> worker) {
-        return new LaneLogger(LoggerFactory.getLogger(worker));
+        Logger log = LoggerFactory.getLogger(worker);
+        return new LaneLogger(log, UserCode.of(log::warn));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.coordination.CoordinatorLoop;
 import dev.quorate.node.coordination.Observed;
 import dev.quorate.node.identity.GroupZero;
@@ -26,13 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Access to group 0 for threads other than the reactor's: read the newest view, propose entries,
 /// wait for them. Thread-safe.
-public final class MetadataPort implements GroupZero, Observed.Changes, CoordinatorLoop.Owner {
+public final class MetadataPort
+        implements GroupZero, NodeBoundary.Owner, Observed.Changes, CoordinatorLoop.Owner {
     private static final Duration PROPOSAL = Duration.ofSeconds(10);
 
     /// Time to wait for a leader of group 0; as long as operators wait for a command.
     private static final Duration LEADERLESS = Duration.ofSeconds(25);
 
     private final ViewTracker tracker;
+    private final NodeBoundary boundary;
     private final Object changed = new Object();
     private volatile MetadataView view = MetadataView.EMPTY;
     private volatile @Nullable RequestGateway gateway;
@@ -42,7 +45,8 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
     private boolean isClosed;
     private volatile @Nullable CoordinatorLoop coordinator;
 
-    public MetadataPort(ViewTracker tracker) {
+    public MetadataPort(ViewTracker tracker, NodeBoundary boundary) {
+        this.boundary = boundary;
         this.tracker = tracker;
     }
 
@@ -255,5 +259,10 @@ public final class MetadataPort implements GroupZero, Observed.Changes, Coordina
     private static Outcome refuse(String sentence) {
         return new Outcome.Rejected(
                 Outcome.Code.STOPPING, Outcome.Retry.LATER, /* leader= */ null, sentence);
+    }
+
+    @Override
+    public NodeBoundary boundary() {
+        return boundary;
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
+import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -32,21 +33,28 @@ public final class RequestGateway {
     private final AtomicLong lastRequestId;
     private final Supplier<String> closed;
     private final Executor callbacks;
+    private final NodeBoundary boundary;
 
     /// A gateway to a running reactor.
     ///
     /// @param lastRequestId ids count up from here; two starts of a node must not share ids, or a
     ///   late answer from a peer could be matched to another request
     /// @param closed why requests are refused; empty while they are accepted
-    public RequestGateway(RequestQueue reactor, long lastRequestId, Supplier<String> closed) {
-        this(reactor, new AtomicLong(lastRequestId), closed, Runnable::run);
+    public RequestGateway(
+            RequestQueue reactor,
+            long lastRequestId,
+            Supplier<String> closed,
+            NodeBoundary boundary) {
+        this(reactor, new AtomicLong(lastRequestId), closed, Runnable::run, boundary);
     }
 
     private RequestGateway(
             RequestQueue reactor,
             AtomicLong lastRequestId,
             Supplier<String> closed,
-            Executor callbacks) {
+            Executor callbacks,
+            NodeBoundary boundary) {
+        this.boundary = boundary;
         this.reactor = reactor;
         this.lastRequestId = lastRequestId;
         this.closed = closed;
@@ -56,7 +64,7 @@ public final class RequestGateway {
     /// The same gateway, with futures that complete on `executor`. Those of the first one complete
     /// on the reactor thread, which must never block.
     public RequestGateway completingOn(Executor executor) {
-        return new RequestGateway(reactor, lastRequestId, closed, executor);
+        return new RequestGateway(reactor, lastRequestId, closed, executor, boundary);
     }
 
     /// Offset from this node's wall clock to the cluster's time.
@@ -66,6 +74,11 @@ public final class RequestGateway {
 
     long latestClockCorrectionMicros() {
         return reactor.latestClockCorrectionMicros();
+    }
+
+    /// The node's boundary around the application's code.
+    public NodeBoundary boundary() {
+        return boundary;
     }
 
     public Scheduler scheduler() {
@@ -96,7 +109,13 @@ public final class RequestGateway {
                 id,
                 new NodeInput.Write(id, group, command, nanos(deadline), reach),
                 command,
-                times);
+                times == null
+                        ? null
+                        : measured ->
+                                boundary.code()
+                                        .run(
+                                                "a listener for write times",
+                                                () -> times.accept(measured)));
     }
 
     /// Replicates a write that is applied once even if it is sent repeatedly: the payload is an

@@ -1,6 +1,7 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.ClusterView;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.types.GroupId;
@@ -11,19 +12,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Approximate sizes of the vShards that this node stores. The lanes of the state machines measure
 /// them when they are asked, because storage may block its caller.
 final class StoredSizes {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredSizes.class);
 
     private final StateMachineFactory factory;
+    private final UserCode code;
     private final AtomicReferenceArray<ClusterView> asked;
     private final Map<Integer, List<NodeLoad.Stored>> answers = new ConcurrentHashMap<>();
 
-    StoredSizes(StateMachineFactory factory, int lanes) {
+    StoredSizes(StateMachineFactory factory, int lanes, UserCode code) {
+        this.code = code;
         this.factory = factory;
         asked = new AtomicReferenceArray<>(lanes);
     }
@@ -76,15 +76,18 @@ final class StoredSizes {
 
     private List<NodeLoad.Stored> measure(GroupId group, List<VShardId> vshards) {
         List<NodeLoad.Stored> stored = new ArrayList<>();
-        try {
-            List<Long> sizes = vshards.isEmpty() ? List.of() : factory.storedBytes(group, vshards);
-            for (int i = 0; i < sizes.size(); i++) {
-                stored.add(new NodeLoad.Stored(vshards.get(i), sizes.get(i)));
-            }
-        } catch (RuntimeException e) {
-            // the lane must go on, and works without sizes
-            LOG.warn("Size of {} is unknown: its storage failed", group, e);
-        }
+        code.in(group)
+                .run(
+                        "storedBytes of the factory",
+                        () -> {
+                            List<Long> sizes =
+                                    vshards.isEmpty()
+                                            ? List.of()
+                                            : factory.storedBytes(group, vshards);
+                            for (int i = 0; i < sizes.size(); i++) {
+                                stored.add(new NodeLoad.Stored(vshards.get(i), sizes.get(i)));
+                            }
+                        });
         return stored;
     }
 }

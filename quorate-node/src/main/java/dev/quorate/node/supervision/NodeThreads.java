@@ -37,7 +37,7 @@ public final class NodeThreads extends ThreadGroup {
                         () -> {
                             try {
                                 started.set(start.get());
-                            } catch (RuntimeException | Error e) {
+                            } catch (Throwable e) {
                                 failure.set(e);
                             }
                         },
@@ -47,7 +47,9 @@ public final class NodeThreads extends ThreadGroup {
         switch (failure.get()) {
             case RuntimeException e -> throw e;
             case Error e -> throw e;
-            case null, default -> {}
+            case null -> {}
+            case Throwable checked ->
+                    throw new IllegalStateException("the node did not start: " + checked, checked);
         }
         T result = started.get();
         if (result == null) {

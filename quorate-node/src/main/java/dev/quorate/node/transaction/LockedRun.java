@@ -3,6 +3,7 @@ package dev.quorate.node.transaction;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.runtime.RequestGateway;
@@ -31,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the bodies of an attempt under its grants, in turn, on one workspace.
 final class LockedRun extends CachedAccess {
-    /// Time after which the remaining bodies wait for the next attempt, so that other nodes get
-    /// their turn.
-    private static final long BATCH_NANOS = 100_000_000;
 
     private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
@@ -61,13 +59,17 @@ final class LockedRun extends CachedAccess {
 
     /// Runs the bodies, and passes their writes to the coordinator.
     void run(List<Held> first) {
+        gateway.boundary().track(() -> runAndPass(first));
+    }
+
+    private void runAndPass(List<Held> first) {
         try {
             add(first);
             List<SlotBytes> writes = runBodies();
             lock(slotsOf(writes));
             coordinator.accept(
                     new CoordinatorInput.Ran(run, count, writes, results, latestMicros()));
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             if (!isDiscarded()) {
                 workspaceFailed(failure);
             }
@@ -77,17 +79,17 @@ final class LockedRun extends CachedAccess {
     private List<SlotBytes> runBodies() {
         prefetch();
         Workspace workspace = jobs.getFirst().request.workspace().apply(this);
-        long sinceNanos = gateway.scheduler().nanos();
+        BodyTurns turns = new BodyTurns(run, jobs, gateway.scheduler(), coordinator);
         do {
             SubmittedJob<?, ?> job = jobs.get(count++);
             int kept = results.size();
-            SubmittedJob.Ending ending = job.run(workspace);
+            SubmittedJob.Ending ending = job.run(workspace, gateway.boundary().code());
             requireRunning();
             job.record(run, ending);
             if (ending.hasThrown()) {
                 results.subList(kept, results.size()).clear();
             }
-        } while (count < jobs.size() && gateway.scheduler().nanos() - sinceNanos < BATCH_NANOS);
+        } while (turns.next());
         return workspace.writes();
     }
 
@@ -108,7 +110,8 @@ final class LockedRun extends CachedAccess {
     private void workspaceFailed(Throwable failure) {
         if (jobs.size() > 1) {
             coordinator.accept(
-                    new CoordinatorInput.Failed(run, failure.toString(), /* divides= */ true));
+                    new CoordinatorInput.Failed(
+                            run, UserCode.describe(failure), /* divides= */ true));
         } else {
             jobs.getFirst().record(run, jobs.getFirst().failed(failure));
             coordinator.accept(new CoordinatorInput.Ran(run, 1, List.of(), List.of(), 0));

@@ -43,9 +43,9 @@ final class ObservedRun extends CachedAccess {
     boolean run(SubmittedJob<?, ?> job) {
         try {
             observe(job.request.slots(), job.request.firstReads());
-            job.record(0, job.run(job.request.workspace().apply(this)));
+            job.record(0, job.run(job.request.workspace().apply(this), gateway.boundary().code()));
             return !isDiscarded() && (requests == 1 || confirm());
-        } catch (RuntimeException | Error _) {
+        } catch (Throwable _) {
             return false; // a run under locks reports the error, if it is one
         }
     }

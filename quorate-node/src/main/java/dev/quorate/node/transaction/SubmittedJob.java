@@ -1,6 +1,7 @@
 package dev.quorate.node.transaction;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import java.time.Duration;
@@ -34,15 +35,18 @@ final class SubmittedJob<W extends Workspace, R extends @Nullable Object> {
     /// Runs the body, and undoes its changes if it throws.
     @SuppressWarnings(
             "unchecked") // jobs share a run only if the same function creates their workspaces
-    Ending run(Workspace workspace) {
+    Ending run(Workspace workspace, UserCode code) {
         workspace.savepoint();
-        try {
-            R value = request.body().apply((W) workspace);
-            return new Ending(false, () -> result.complete(value));
-        } catch (Exception | Error failure) {
-            workspace.rollBack();
-            return failed(failure);
-        }
+        return code.call(
+                "a transaction body",
+                () -> {
+                    R value = request.body().apply((W) workspace);
+                    return new Ending(false, () -> result.complete(value));
+                },
+                failure -> {
+                    workspace.rollBack();
+                    return failed(failure);
+                });
     }
 
     Ending failed(Throwable failure) {

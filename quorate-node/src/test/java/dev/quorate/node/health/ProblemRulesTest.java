@@ -63,7 +63,8 @@ class ProblemRulesTest {
                     symptoms,
                     refusals,
                     List.of(),
-                    new HostFacts("1.0", -1, stalledMillis, certificates, security, jobs));
+                    new HostFacts("1.0", -1, stalledMillis, certificates, security, jobs),
+                    /* failures= */ null);
         }
     }
 

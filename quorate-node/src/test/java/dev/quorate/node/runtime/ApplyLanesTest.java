@@ -7,6 +7,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.Drop;
@@ -63,6 +64,7 @@ class ApplyLanesTest {
     private final LastSnapshot snapshot = new LastSnapshot();
     private ApplyLanes lanes =
             ApplyLanes.start(
+                    UserCode.UNREPORTED,
                     group -> new Recorder(),
                     snapshot,
                     StateStore.NONE,
@@ -150,6 +152,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         new StateMachineFactory() {
                             @Override
                             public StateMachine open(GroupId group) {
@@ -209,6 +212,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> {
                             throw new IllegalStateException("no data for " + group);
                         },
@@ -233,6 +237,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> new Recorder(),
                         snapshot,
                         StateStore.NONE,
@@ -258,6 +263,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> new Registers(),
                         snapshot,
                         StateStore.NONE,
@@ -297,6 +303,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> new Historian(),
                         snapshot,
                         StateStore.NONE,
@@ -331,6 +338,7 @@ class ApplyLanesTest {
         lanes.close();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> new Registers(),
                         snapshot,
                         StateStore.NONE,
@@ -405,6 +413,7 @@ class ApplyLanesTest {
         recorder.durable = 7;
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> recorder,
                         snapshot,
                         StateStore.NONE,
@@ -432,6 +441,7 @@ class ApplyLanesTest {
         Map<GroupId, Registers> opened = new ConcurrentHashMap<>();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> opened.computeIfAbsent(group, _ -> new Registers()),
                         snapshot,
                         StateStore.NONE,
@@ -460,6 +470,7 @@ class ApplyLanesTest {
         recorder.full = true;
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> recorder,
                         snapshot,
                         StateStore.NONE,
@@ -493,6 +504,7 @@ class ApplyLanesTest {
         List<Recorder> opened = new CopyOnWriteArrayList<>();
         lanes =
                 ApplyLanes.start(
+                        UserCode.UNREPORTED,
                         group -> {
                             opened.add(new Recorder());
                             return opened.getLast();

@@ -2,6 +2,7 @@ package dev.quorate.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.node.boundary.NodeBoundary;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 class CallbackThreadsTest {
 
-    private final CallbackThreads threads = new CallbackThreads();
+    private final CallbackThreads threads = new CallbackThreads(new NodeBoundary(System::nanoTime));
 
     @Test
     @Timeout(60)

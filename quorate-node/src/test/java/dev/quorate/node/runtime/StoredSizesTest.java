@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.ClusterView;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.types.ClusterId;
@@ -21,7 +22,7 @@ class StoredSizesTest {
     private static final GroupId ELSEWHERE = new GroupId(3);
     private static final GroupId BROKEN = new GroupId(4);
 
-    private final StoredSizes sizes = new StoredSizes(new Machines(), 2);
+    private final StoredSizes sizes = new StoredSizes(new Machines(), 2, UserCode.UNREPORTED);
 
     /// Each vShard has a hundred times its number.
     private static final class Machines implements StateMachineFactory {

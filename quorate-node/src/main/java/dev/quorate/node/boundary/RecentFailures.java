@@ -1,0 +1,77 @@
+package dev.quorate.node.boundary;
+
+import dev.quorate.boundary.UserCode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs the failures of the application's code, and keeps the recent ones for `health`.
+/// Thread-safe.
+final class RecentFailures {
+    /// Longer than the backoff of a stopped timer, which therefore stays listed.
+    static final long LISTED_NANOS = 60_000_000_000L;
+
+    static final int KINDS_MAX = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecentFailures.class);
+    private static final long LOG_NANOS = 1_000_000_000;
+    private static final int TEXT_LENGTH_MAX = 400;
+
+    /// Events that differ only in indexes, counts or groups are of one kind.
+    private static final Pattern NUMBERS = Pattern.compile("[ (]g?\\d+\\b");
+
+    private record Latest(String text, long count, long nanos, long loggedNanos) {}
+
+    private final LongSupplier clock;
+    private final LinkedHashMap<String, Latest> byKind = new LinkedHashMap<>();
+
+    RecentFailures(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /// Logs at most one failure of a kind per second.
+    void add(String event, @Nullable Throwable cause) {
+        String kind =
+                NUMBERS.matcher(event).replaceAll("")
+                        + (cause == null ? "" : cause.getClass().getName());
+        String text = cause == null ? event : event + ": " + UserCode.describe(cause);
+        if (count(kind, text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX)))) {
+            try {
+                LOG.warn("{}", event, cause);
+            } catch (Throwable _) {
+                LOG.warn("{}", text); // the methods of the exception are the application's, too
+            }
+        }
+    }
+
+    private synchronized boolean count(String kind, String text) {
+        long now = expire();
+        Latest before = byKind.get(kind);
+        long count = before == null ? 1 : before.count() + 1;
+        long loggedNanos = before == null ? now - LOG_NANOS : before.loggedNanos();
+        boolean logs = now - loggedNanos >= LOG_NANOS;
+        byKind.putLast(kind, new Latest(text, count, now, logs ? now : loggedNanos));
+        if (byKind.size() > KINDS_MAX) {
+            byKind.pollFirstEntry();
+        }
+        return logs;
+    }
+
+    private long expire() {
+        long now = clock.getAsLong();
+        byKind.values().removeIf(one -> now - one.nanos() >= LISTED_NANOS);
+        return now;
+    }
+
+    /// The latest failure of each kind.
+    synchronized List<String> list() {
+        expire();
+        return byKind.values().stream()
+                .map(one -> one.text() + (one.count() > 1 ? " (" + one.count() + " reports)" : ""))
+                .toList();
+    }
+}

@@ -25,7 +25,7 @@ final class ReplicaDigests implements SessionedMachine.Observer {
         this.machine = machine;
         this.opened = opened;
         this.code = code;
-        results = new ResultDigest(machine);
+        results = new ResultDigest(machine, code);
     }
 
     /// These entries are applied next. A replayed log may have many comparisons, of which only the
@@ -63,7 +63,7 @@ final class ReplicaDigests implements SessionedMachine.Observer {
     /// Drops all digests, because the state is replaced or closed.
     void reset() {
         dropState();
-        results = new ResultDigest(machine);
+        results = new ResultDigest(machine, code);
     }
 
     private void dropState() {

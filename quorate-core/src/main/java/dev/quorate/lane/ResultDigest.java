@@ -31,6 +31,7 @@ final class ResultDigest {
     private static final int SPANS_MAX = 32;
 
     private final StateMachine machine;
+    private final UserCode code;
     private final ArrayDeque<ResultSpan> ended = new ArrayDeque<>();
     private Digests.Sum sum = new Digests.Sum();
     // 0 while no span is open
@@ -38,7 +39,8 @@ final class ResultDigest {
     private long lastIndex;
     private long lastMicros;
 
-    ResultDigest(StateMachine machine) {
+    ResultDigest(StateMachine machine, UserCode code) {
+        this.code = code;
         this.machine = machine;
     }
 
@@ -55,9 +57,13 @@ final class ResultDigest {
         if (result != null) {
             try {
                 addResult(entry, result);
+            } catch (IllegalArgumentException _) {
+                // a malformed entry
+                addHash(Digests.NO_VSHARD, 0);
             } catch (Throwable failure) {
                 UserCode.requireDeterministic(failure);
-                // a malformed entry, or a bug in code of the application that apply does not need
+                code.failed("the digest of a result", failure);
+                // a bug in code of the application that apply does not need
                 addHash(Digests.NO_VSHARD, 0);
             }
         }

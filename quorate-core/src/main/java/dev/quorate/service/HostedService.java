@@ -24,7 +24,7 @@ final class HostedService {
     /// Log time after which an unused [KeyIndex] is dropped.
     private static final long INDEX_MICROS = 30_000_000;
 
-    /// Shortest log time between two warnings about failed commands.
+    /// Shortest log time between two warnings about commands that fail in the same line.
     private static final long WARNING_MICROS = 1_000_000;
 
     /// In the version field of a saved state: a [ServiceTimer] follows.
@@ -46,6 +46,7 @@ final class HostedService {
     private long indexIdleMicros;
     private long silentUntilMicros;
     private long failures;
+    private List<StackTraceElement> lastOrigin = List.of();
 
     HostedService(TypedState<?, ?, ?, ?> state) {
         this.state = state;
@@ -94,7 +95,9 @@ final class HostedService {
 
     private void report(Command entry, Throwable failure, UserCode code) {
         failures++;
-        if (entry.stampMicros() >= silentUntilMicros) {
+        List<StackTraceElement> origin = Stream.of(failure.getStackTrace()).limit(3).toList();
+        if (entry.stampMicros() >= silentUntilMicros || !origin.equals(lastOrigin)) {
+            lastOrigin = origin;
             code.accept(
                     "Command of service %s failed and may be applied in part (%d since the last such line): entry %d"
                             .formatted(state.name(), failures, entry.index()),
@@ -106,13 +109,16 @@ final class HostedService {
 
     // ---- timers ---------------------------------------------------------------------------------
 
-    /// The time that the service asks for; 0 if it throws, so that the next wake reports that.
+    /// The time that the service asks for; 0 if it throws, so that the next wake stops the timer.
     long wakeAtMicros(UserCode code) {
         return code.call(
                 place,
                 () -> Math.max(0, state.state().wakeAtMicros()),
                 failure -> {
                     UserCode.requireDeterministic(failure);
+                    if (!timer.isStopped()) {
+                        code.failed("the timer of " + place, failure);
+                    }
                     return 0L;
                 });
     }

@@ -36,6 +36,9 @@ public final class LockGate<T> {
     /// writers.
     private static final long RESERVE_NANOS_MAX = 3_000_000_000L;
 
+    /// After a read grant that has lasted this long, wide readers leave as much time to the others.
+    private static final long GAP_NANOS = 500_000_000;
+
     private static final int READERS_MAX = 256;
 
     /// What a request waits for.
@@ -49,7 +52,7 @@ public final class LockGate<T> {
         }
 
         boolean isWideRead() {
-            return lock != null && !lock.attempt().writes() && slots.size() >= KeySlot.PER_VSHARD;
+            return lock != null && LockGate.isWideRead(lock.attempt(), slots);
         }
     }
 
@@ -86,6 +89,7 @@ public final class LockGate<T> {
                     Comparator.<Waiter<T>, Age>comparing(waiter -> waiter.need().age())
                             .thenComparingLong(Waiter::arrival));
     private long arrivals;
+    private @Nullable Long gapEndNanos;
 
     // when wide readers first arrived; they keep their age over retries
     private final LinkedHashMap<Age, Long> readers = new LinkedHashMap<>();
@@ -180,12 +184,29 @@ public final class LockGate<T> {
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
-            if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
+            if (!isRepeated && need.isWideRead() && isInGap(need, listener, nowNanos)) {
+                var _ = isFree(need, listener); // lets the holder expire
+            } else if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
                 pass(waiter.request(), listener);
             } else if (!givesWay(waiter, listener, nowNanos)) {
                 wanted.add(need.slots());
             }
         }
+    }
+
+    /// Without a gap, a writer would wait for the slow snapshots of several nodes in a row.
+    private boolean isInGap(Need need, Listener<T> listener, long nowNanos) {
+        for (Grant grant : table.holders(need.slots())) {
+            if (isWideRead(grant.attempt(), grant.slots())
+                    && nowNanos - listener.sinceNanos(grant) >= GAP_NANOS) {
+                gapEndNanos = nowNanos + GAP_NANOS;
+            }
+        }
+        return gapEndNanos != null && nowNanos - gapEndNanos < 0;
+    }
+
+    private static boolean isWideRead(Attempt attempt, SlotSet slots) {
+        return !attempt.writes() && slots.size() >= KeySlot.PER_VSHARD;
     }
 
     /// Whether later requests may overtake a waiter. Those that have overtaken it get more time

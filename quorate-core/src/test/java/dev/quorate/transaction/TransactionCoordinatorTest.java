@@ -223,4 +223,44 @@ class TransactionCoordinatorTest {
         assertThat(done).isEmpty();
         assertThat(runs.getLast().jobs()).containsExactly(1L);
     }
+
+    /// Two transactions share a run; the first has a deadline of 5 seconds, the second of 9.
+    private void shareARun() {
+        for (long seconds : List.of(5L, 9L)) {
+            coordinator.take(
+                    new CoordinatorInput.Begin(
+                            ++lastJob,
+                            1,
+                            0,
+                            16,
+                            SlotSet.of(16),
+                            List.of(),
+                            seconds * 1_000_000_000L));
+        }
+        coordinator.flush();
+        port.next().grant(10);
+    }
+
+    @Test
+    void eachTransactionWaitsForASharedCommitUntilItsOwnDeadline() {
+        shareARun();
+        ran(1);
+        pass(7_000);
+        assertThat(done)
+                .singleElement()
+                .extracting(Done::failure)
+                .isInstanceOf(Outcome.Unknown.class);
+        port.next().answer(Verdict.COMMITTED);
+        assertThat(done.getLast()).isEqualTo(new Done(List.of(2L), null));
+    }
+
+    @Test
+    void aTransactionBehindASlowBodyDoesNotRestartIt() {
+        shareARun();
+        coordinator.take(new CoordinatorInput.Slow(runs.getLast().run(), 1));
+        coordinator.take(new CoordinatorInput.Cancel(2));
+        pass(3_000);
+        assertThat(done).singleElement().extracting(Done::jobs).isEqualTo(List.of(2L));
+        assertThat(port.open()).isEmpty();
+    }
 }

@@ -120,7 +120,7 @@ public final class TransactionClient {
     /// [dev.quorate.api.Viewable], writers wait until the body returns.
     ///
     /// Concurrent callers share a snapshot. A call may wait, so that snapshots stop writers for at
-    /// most a tenth of the time.
+    /// most a tenth of the time. A slow body pauses only later calls of the same code.
     public <R extends @Nullable Object> R snapshot(Function<ClusterSnapshot, R> body) {
         return snapshot(Duration.ZERO, body);
     }

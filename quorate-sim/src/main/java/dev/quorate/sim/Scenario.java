@@ -209,6 +209,20 @@ public enum Scenario {
             return ServiceRun.ofBank(label(), draw);
         }
     },
+    /// The same beside services whose commands and timers throw, or whose timers never advance.
+    SERVICE_FAILURES {
+        @Override
+        Simulation play(Draw draw) {
+            return ServiceRun.ofFailures(label(), draw);
+        }
+    },
+    /// Long transactions and slow snapshots never make a modest client fail.
+    GREEDY_TRANSACTIONS {
+        @Override
+        Simulation play(Draw draw) {
+            return ServiceRun.ofGreedyClients(label(), draw);
+        }
+    },
     /// At the newest cluster version, replicas move by checkpoints because nodes join, leave or
     /// lose data. Moves are cancelled in any phase, and targets fail.
     MIGRATIONS {

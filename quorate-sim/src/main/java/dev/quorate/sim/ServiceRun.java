@@ -2,6 +2,8 @@ package dev.quorate.sim;
 
 import dev.quorate.service.Services;
 import dev.quorate.sim.workload.BankModel;
+import dev.quorate.sim.workload.FailingServices;
+import dev.quorate.sim.workload.GreedyTransactions;
 import dev.quorate.sim.workload.ServiceNodes;
 import dev.quorate.sim.workload.ServiceWorkload;
 import dev.quorate.sim.world.ServiceAudit;
@@ -28,6 +30,87 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                     draw.random.chance(0.3) ? ClusterVersion.V3 : ClusterVersion.LATEST);
         } catch (AssertionError failure) {
             throw cluster.unsafe(String.valueOf(failure.getMessage()), failure);
+        }
+    }
+
+    /// The bank beside services with bugs, whose timers must not keep the logs growing.
+    static Simulation ofFailures(String label, Scenario.Draw draw) {
+        Services services = FailingServices.SERVICES;
+        ServiceRun run =
+                new ServiceRun(
+                        label,
+                        draw,
+                        services,
+                        new ServiceAudit(services, /* comparesEveryEntry= */ false));
+        SimCluster cluster = new SimCluster(label, draw);
+        try {
+            Simulation simulation =
+                    run.play(
+                            cluster,
+                            new FailingServices(),
+                            draw.random.chance(0.3) ? ClusterVersion.V4 : ClusterVersion.LATEST);
+            for (int second = 0; second < 60; second++) {
+                long before = entries(simulation);
+                if (entries(simulation.run(Duration.ofSeconds(1))) - before < 5) {
+                    return simulation;
+                }
+            }
+            throw cluster.unsafe("the logs still grow a minute after the last request");
+        } catch (AssertionError failure) {
+            throw cluster.unsafe(String.valueOf(failure.getMessage()), failure);
+        }
+    }
+
+    private static long entries(Simulation simulation) {
+        return simulation.newestView().routing().groups().stream()
+                .mapToLong(group -> simulation.committed(group.id()))
+                .sum();
+    }
+
+    /// Greedy and modest clients of the bank's services, without faults.
+    static Simulation ofGreedyClients(String label, Scenario.Draw draw) {
+        Services services = BankModel.SERVICES;
+        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ false);
+        SimConfig config =
+                draw.shape(SimConfig.ordinary(3, 1 + draw.random.nextInt(4)), Faults.NONE, 1)
+                        .config();
+        SimCluster cluster = new SimCluster(label, draw);
+        World world =
+                new World(
+                        label,
+                        draw.seed,
+                        draw.variant,
+                        config,
+                        draw.trace,
+                        new ApplicationKind(services, audit));
+        ServiceNodes application = new ServiceNodes(cluster, world, services);
+        world.application = application;
+        world.firstBuild = ClusterVersion.LATEST;
+        cluster.create(
+                world,
+                (_, nodes, inspector, requests) ->
+                        new ServiceWorkload(
+                                world,
+                                nodes,
+                                inspector,
+                                requests,
+                                new BankModel(),
+                                audit,
+                                new ArrayList<>(),
+                                application));
+        Simulation simulation = cluster.simulation();
+        try {
+            simulation
+                    .startAll()
+                    .runUntil(
+                            "the newest cluster version",
+                            () -> simulation.newestView().version() == ClusterVersion.LATEST,
+                            Duration.ofMinutes(1))
+                    .run(Duration.ofSeconds(3));
+            new GreedyTransactions(cluster, application).play();
+            return simulation;
+        } finally {
+            application.close();
         }
     }
 

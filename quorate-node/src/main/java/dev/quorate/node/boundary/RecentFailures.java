@@ -1,10 +1,13 @@
 package dev.quorate.node.boundary;
 
 import dev.quorate.boundary.UserCode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,7 @@ final class RecentFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecentFailures.class);
     private static final long LOG_NANOS = 1_000_000_000;
+    private static final int DEPTH_MAX = 4;
     private static final int TEXT_LENGTH_MAX = 400;
 
     /// Events that differ only in indexes, counts or groups are of one kind.
@@ -36,8 +40,7 @@ final class RecentFailures {
     /// Logs at most one failure of a kind per second.
     void add(String event, @Nullable Throwable cause) {
         String kind =
-                NUMBERS.matcher(event).replaceAll("")
-                        + (cause == null ? "" : cause.getClass().getName());
+                NUMBERS.matcher(event).replaceAll("") + (cause == null ? "" : originOf(cause));
         String text = cause == null ? event : event + ": " + UserCode.describe(cause);
         if (count(kind, text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX)))) {
             try {
@@ -46,6 +49,16 @@ final class RecentFailures {
                 LOG.warn("{}", text); // the methods of the exception are the application's, too
             }
         }
+    }
+
+    /// The class of the innermost cause, and a hash of the lines that have thrown it.
+    private static String originOf(Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; depth < DEPTH_MAX && root.getCause() != null; depth++) {
+            root = root.getCause();
+        }
+        return root.getClass().getName()
+                + Stream.of(root.getStackTrace()).limit(DEPTH_MAX).toList().hashCode();
     }
 
     private synchronized boolean count(String kind, String text) {
@@ -70,8 +83,11 @@ final class RecentFailures {
     /// The latest failure of each kind.
     synchronized List<String> list() {
         expire();
-        return byKind.values().stream()
-                .map(one -> one.text() + (one.count() > 1 ? " (" + one.count() + " reports)" : ""))
-                .toList();
+        Map<String, Long> counts = new LinkedHashMap<>();
+        byKind.values().forEach(one -> counts.merge(one.text(), one.count(), Long::sum));
+        List<String> lines = new ArrayList<>();
+        counts.forEach(
+                (text, count) -> lines.add(count > 1 ? text + " (" + count + " reports)" : text));
+        return lines;
     }
 }

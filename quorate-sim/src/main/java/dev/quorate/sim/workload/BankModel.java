@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 /// Clients that transfer money between the accounts of two services. The total holds in every
 /// snapshot and transaction, and at the end each account has exactly the acknowledged transfers.
 public final class BankModel implements ServiceSimulation.Model {
-    private static final List<Service<TimedAccounts.Order, Boolean, Long>> BANKS =
+    static final List<Service<TimedAccounts.Order, Boolean, Long>> BANKS =
             List.of(
                     Json.service("current", () -> new TimedAccounts(/* namesDueKeys= */ true)),
                     Json.service("savings", () -> new TimedAccounts(/* namesDueKeys= */ false)));

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +194,19 @@ public final class ServiceNodes implements SimApplication {
     @Override
     public int versionOf(Bytes command) {
         return services.versionOf(command);
+    }
+
+    /// Starts a blocking operation on a node that is up.
+    void spawn(NodeId id, BiConsumer<SteppedNode, TransactionClient> operation) {
+        Running process = Objects.requireNonNull(processes.get(id));
+        process.scheduler()
+                .after(
+                        0,
+                        () ->
+                                process.scheduler()
+                                        .spawn(() ->
+                                                operation.accept(
+                                                        process.node(), process.client())));
     }
 
     /// The services that transactions may change.

@@ -124,6 +124,7 @@ public final class ApplicationMachine
 
     @Override
     public List<Bytes> apply(List<Command> commands) {
+        live.logTo(audit::failed);
         List<Bytes> results = new ArrayList<>();
         for (Command command : commands) {
             TransactionStep step = ServiceAudit.stepIn(command);

@@ -24,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -206,6 +207,17 @@ public final class ServiceAudit {
                 .filter(name -> !Objects.equals(expected.get(name), actual.get(name)))
                 .findFirst()
                 .ifPresent(name -> found(name + " " + problem));
+    }
+
+    /// A node confines a failed timer or assertion to its service, but a test must show it. Other
+    /// exceptions of commands and queries reach the model as refusals.
+    void failed(String event, Throwable cause) {
+        boolean isBug =
+                cause instanceof Error
+                        || event.toLowerCase(Locale.ROOT).contains("timer of service");
+        if (isBug && !event.contains(PlantedBug.SERVICE_PREFIX)) {
+            found(event + ": " + cause);
+        }
     }
 
     private void found(String problem) {

@@ -184,7 +184,7 @@ public final class LockGate<T> {
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
-            if (!isRepeated && need.isWideRead() && isInGap(need, listener, nowNanos)) {
+            if (isInGap(need, listener, nowNanos) && need.isWideRead() && !isRepeated) {
                 var _ = isFree(need, listener); // lets the holder expire
             } else if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
                 pass(waiter.request(), listener);
@@ -205,8 +205,11 @@ public final class LockGate<T> {
         return gapEndNanos != null && nowNanos - gapEndNanos < 0;
     }
 
+    /// A snapshot may ask for a few stalled slots first; then its long hold identifies it.
     private static boolean isWideRead(Attempt attempt, SlotSet slots) {
-        return !attempt.writes() && slots.size() >= KeySlot.PER_VSHARD;
+        return !attempt.writes()
+                && (slots.size() >= KeySlot.PER_VSHARD
+                        || attempt.readMillis() * 1_000_000L > GAP_NANOS);
     }
 
     /// Whether later requests may overtake a waiter. Those that have overtaken it get more time

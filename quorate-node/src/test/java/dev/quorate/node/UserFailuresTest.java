@@ -96,7 +96,7 @@ class UserFailuresTest {
     @TempDir Path directory;
     private Quorate node;
 
-    private enum Fault {
+    enum Fault {
         CHECKED,
         ERROR,
         INTERRUPTED_EXCEPTION,
@@ -304,7 +304,7 @@ class UserFailuresTest {
                         "",
                         "",
                         "",
-                        Map.of("journal.segment", "16MiB", "apply.flush", "50ms"));
+                        Map.of("journal.segment", "16MiB", "apply.flush-every", "50ms"));
         Founders.prepare(new Founders.Plan(List.of(self), 4, 1, directory));
         return Quorate.startSingle(directory, factory);
     }
@@ -405,7 +405,7 @@ class UserFailuresTest {
                                 place,
                                 () -> {
                                     for (int i = 0; i < 1_000 && ARMED.get() != null; i++) {
-                                        faulty.write("{k}" + "x".repeat(60_000), 1L);
+                                        faulty.write("{k}" + "x".repeat(40_000), 1L);
                                     }
                                 }));
         return places;

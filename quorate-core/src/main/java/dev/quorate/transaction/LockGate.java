@@ -184,12 +184,26 @@ public final class LockGate<T> {
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
-            if (isInGap(need, listener, nowNanos) && need.isWideRead() && !isRepeated) {
-                var _ = isFree(need, listener); // lets the holder expire
+            boolean isInGap = isInGap(need, listener, nowNanos);
+            if (need.isWideRead()
+                    && !isRepeated
+                    && (isInGap || givesWay(waiter, listener, nowNanos))) {
+                waitAside(need, listener, nowNanos);
             } else if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
                 pass(waiter.request(), listener);
-            } else if (!givesWay(waiter, listener, nowNanos)) {
+            } else {
                 wanted.add(need.slots());
+            }
+        }
+    }
+
+    /// A reader that lets others pass wounds only holders that may be stuck. Others would get their
+    /// slots back at once, and be wounded again without end.
+    private void waitAside(Need need, Listener<T> listener, long nowNanos) {
+        for (Grant grant : table.holders(need.slots())) {
+            if (!ending.contains(grant.index())
+                    && nowNanos - listener.sinceNanos(grant) >= RESERVE_NANOS_MIN) {
+                listener.blocks(grant, need.age().compareTo(grant.attempt().age()) <= 0);
             }
         }
     }
@@ -212,13 +226,11 @@ public final class LockGate<T> {
                         || attempt.readMillis() * 1_000_000L > GAP_NANOS);
     }
 
-    /// Whether later requests may overtake a waiter. Those that have overtaken it get more time
-    /// than earlier holders, so that a stream of overlapping transactions does not starve it.
+    /// Whether later requests may overtake a wide reader. Those that have overtaken it get more
+    /// time than earlier holders, so that a stream of overlapping transactions does not starve it.
     private boolean givesWay(Waiter<T> waiter, Listener<T> listener, long nowNanos) {
         Need need = waiter.need();
-        if (!need.isWideRead()) {
-            return false;
-        }
+
         long waitedNanos = nowNanos - readers.getOrDefault(need.age(), waiter.sinceNanos());
         long limitNanos = Math.clamp(waitedNanos, RESERVE_NANOS_MIN, RESERVE_NANOS_MAX);
         return table.holders(need.slots()).stream()

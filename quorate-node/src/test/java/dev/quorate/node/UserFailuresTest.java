@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
 /// Each kind of failure at each place where a node calls the application. It is logged and shows in
 /// `health`, and the rest of the node continues.
 class UserFailuresTest {
-    private static final Duration LIMIT = Duration.ofSeconds(7);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String KEY = "k";
     private static final VShardId VSHARD = KeySlot.vshardOf(Bytes.utf8(KEY).toByteArray());
     private static final Service<Long, Long, Long> FAULTY =

@@ -51,6 +51,10 @@ public final class LockGate<T> {
             return lock == null && slots.size() == 1;
         }
 
+        boolean wounds(Grant grant) {
+            return !goesFirst() && age.compareTo(grant.attempt().age()) <= 0;
+        }
+
         boolean isWideRead() {
             return lock != null && LockGate.isWideRead(lock.attempt(), slots);
         }
@@ -203,7 +207,7 @@ public final class LockGate<T> {
         for (Grant grant : table.holders(need.slots())) {
             if (!ending.contains(grant.index())
                     && nowNanos - listener.sinceNanos(grant) >= RESERVE_NANOS_MIN) {
-                listener.blocks(grant, need.age().compareTo(grant.attempt().age()) <= 0);
+                listener.blocks(grant, need.wounds(grant));
             }
         }
     }
@@ -249,9 +253,7 @@ public final class LockGate<T> {
         for (Grant grant : table.holders(need.slots())) {
             if (!ending.contains(grant.index())) {
                 isFree = false;
-                listener.blocks(
-                        grant,
-                        !need.goesFirst() && need.age().compareTo(grant.attempt().age()) <= 0);
+                listener.blocks(grant, need.wounds(grant));
             }
         }
         return isFree && (need.moving() == null || !isHome(need.moving()));

@@ -12,12 +12,13 @@ final class PendingTransaction {
     private static final int MANY_EXTENSIONS = 20;
 
     final Begin begin;
-    final Age age;
+
     final long sinceNanos;
 
     /// Declared slots, and those that its body has used.
     SlotSet slots;
 
+    Age age;
     int family;
     int readMillis;
     long deadlineNanos;

@@ -34,7 +34,8 @@ final class RunningAttempt {
     /// A snapshot stops all writers, so its locks must end within their default deadline.
     private static final int SNAPSHOT_MILLIS_MAX = 4_000;
 
-    /// After losing such a long lock, a snapshot leaves as much time to the writers.
+    /// After losing such a long lock, a snapshot leaves as much time to the writers, and queues
+    /// behind other snapshots.
     private static final int LONG_SNAPSHOT_MILLIS = 1_000;
 
     private enum Phase {
@@ -473,6 +474,7 @@ final class RunningAttempt {
         retryLater(why);
         if (jobs.getFirst().locksAll() && attempt.readMillis() >= LONG_SNAPSHOT_MILLIS) {
             jobs.getFirst().notBeforeNanos += attempt.readMillis() * 1_000_000L;
+            jobs.getFirst().age = coordinator.newAge();
         }
     }
 

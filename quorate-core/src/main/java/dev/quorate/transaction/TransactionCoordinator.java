@@ -77,8 +77,7 @@ public final class TransactionCoordinator {
     }
 
     private void begin(Begin begin) {
-        PendingTransaction job =
-                new PendingTransaction(begin, new Age(seenMicros, random.nextLong()), port.nanos());
+        PendingTransaction job = new PendingTransaction(begin, newAge(), port.nanos());
         jobs.put(job.id(), job);
         begin.slots()
                 .byGroup(port::ownerOf)
@@ -158,6 +157,10 @@ public final class TransactionCoordinator {
     public void tick() {
         List.copyOf(attempts.values()).forEach(RunningAttempt::tick);
         timedOut(queue.takeLate(port.nanos()));
+    }
+
+    Age newAge() {
+        return new Age(seenMicros, random.nextLong());
     }
 
     AttemptQueue queue() {

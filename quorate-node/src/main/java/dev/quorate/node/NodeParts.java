@@ -180,12 +180,7 @@ final class NodeParts {
         registration.start();
         register("registration", registration::close, registration::trouble, "reactor");
         serviceUpgrade = startServiceUpgrade(factory);
-        // an applier may itself wait for the node to be ready
-        register(
-                "appliers",
-                appliers::close,
-                () -> health.ready().isDone() ? appliers.trouble() : "",
-                "reactor");
+        registerAppliers();
         reporter = reporter();
         started = true;
     }
@@ -203,6 +198,15 @@ final class NodeParts {
                                     ? unchecked
                                     : new IllegalStateException(failure);
                         });
+    }
+
+    private void registerAppliers() {
+        // an applier may itself wait for the node to be ready
+        register(
+                "appliers",
+                appliers::close,
+                () -> health.ready().isDone() ? appliers.trouble() : "",
+                "reactor");
     }
 
     private static Lifecycle firstState(Begun begun) {

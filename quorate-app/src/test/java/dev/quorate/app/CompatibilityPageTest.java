@@ -66,9 +66,7 @@ class CompatibilityPageTest {
                         + "; "
                         + size(Work.LARGE_KEPT_BYTES_MAX)
                         + " in all if it is large");
-        section.row(
-                "collections that a transaction or script creates",
-                "1,024; sorted sets count twice");
+
         section.assertIsIn(PAGE, "limits");
     }
 

@@ -18,6 +18,7 @@ final class NodePackages {
                     "package.json",
                     "package-lock.json",
                     "bullmq.mjs",
+                    "bullmq-bulk.mjs",
                     "ioredis.mjs",
                     "node-redis.mjs",
                     "socket-io.mjs");

@@ -29,6 +29,12 @@ final class Requests {
     /// Client id of the node's own requests whose answer is not needed.
     static final long NODE_ITSELF = Long.MIN_VALUE;
 
+    /// A write that has waited so long for a lock is refused this long before its deadline. If it
+    /// got the lock at the last moment, its outcome would be unknown.
+    private static final long LONG_GATED_NANOS = 3_000_000_000L;
+
+    private static final long COMMIT_NANOS = 2_000_000_000;
+
     private static final int HOPS_MAX = 4;
     private static final long SWEEP_NANOS = 20_000_000;
 
@@ -477,10 +483,8 @@ final class Requests {
             }
             case GATED -> {
                 GroupReplica group = directory.hosted(request.group());
-                // early, so that a node that has forwarded it learns that it was not applied
-                if (now + 3 * SWEEP_NANOS - request.deadlineNanos() >= 0
-                        && group != null
-                        && (late || request.origin() != null)) {
+                if (group != null
+                        && now + marginNanos(now, request) - request.deadlineNanos() >= 0) {
                     refuse(
                             request,
                             Code.TIMEOUT,
@@ -506,6 +510,17 @@ final class Requests {
                 }
             }
         }
+    }
+
+    /// How long before its deadline a request at the gate is refused.
+    private static long marginNanos(long now, Request request) {
+        if (now - request.parkedSinceNanos() >= LONG_GATED_NANOS
+                && request.transaction() == null
+                && Objects.requireNonNull(request.need()).moving() == null) {
+            return COMMIT_NANOS;
+        }
+        // so that a node that has forwarded it learns that it was not applied
+        return request.origin() == null ? 0 : 3 * SWEEP_NANOS;
     }
 
     private String parkedReason(Request request) {

@@ -11,6 +11,9 @@ final class PendingTransaction {
     /// From this number on, the locks for undeclared slots are the likely cause of a timeout.
     private static final int MANY_EXTENSIONS = 20;
 
+    /// Extensions that lock only the slots which the body uses.
+    static final int NARROW_EXTENSIONS = 32;
+
     final Begin begin;
 
     final long sinceNanos;
@@ -52,6 +55,11 @@ final class PendingTransaction {
     void extend(SlotSet more) {
         slots = slots.union(more);
         extensions++;
+    }
+
+    /// Whether its body has asked for further slots so often that it gets whole groups.
+    boolean isWide() {
+        return extensions > NARROW_EXTENSIONS;
     }
 
     boolean sharesWith(PendingTransaction other) {

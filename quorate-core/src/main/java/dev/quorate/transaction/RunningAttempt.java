@@ -232,15 +232,7 @@ final class RunningAttempt {
 
     void take(CoordinatorInput.OfRun input) {
         switch (input) {
-            case Extend more -> {
-                jobs.stream()
-                        .filter(job -> job.id() == more.job())
-                        .forEach(job -> job.extend(more.slots()));
-                wanted = wanted.union(more.slots());
-                laterReads = more.reads();
-                phase = Phase.LOCKING;
-                advance();
-            }
+            case Extend more -> extend(more);
             case WriteAhead write -> {
                 if (mayPropose(write.command()) && mayPropose(write.cleanUp())) {
                     stage(
@@ -264,6 +256,36 @@ final class RunningAttempt {
                 }
             }
         }
+    }
+
+    private void extend(Extend more) {
+        wanted = wanted.union(more.slots());
+        for (PendingTransaction job : jobs) {
+            if (job.id() == more.job()) {
+                job.extend(more.slots());
+                if (job.isWide()) {
+                    escalate(more.slots());
+                }
+            }
+        }
+        laterReads = more.reads();
+        phase = Phase.LOCKING;
+        advance();
+    }
+
+    /// Lock escalation: takes all groups in one log pass, instead of one pass for each further
+    /// slot. A group that may be down is left out unless the body needs it.
+    private void escalate(SlotSet needed) {
+        SlotSet.ALL
+                .byGroup(port::ownerOf)
+                .forEach((group, slots) -> {
+                    boolean isUp =
+                            port.hasLeader(group)
+                                    && coordinator.queue().stalledAmong(slots).isEmpty();
+                    if (isUp || slots.intersects(needed)) {
+                        wanted = wanted.union(slots);
+                    }
+                });
     }
 
     /// Takes the other transactions out of an attempt with a slow body. The writes of earlier

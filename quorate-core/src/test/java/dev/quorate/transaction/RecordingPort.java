@@ -44,6 +44,7 @@ final class RecordingPort implements TransactionPort {
 
     final ArrayDeque<Proposal> proposals = new ArrayDeque<>();
     final List<GrantMessage> messages = new ArrayList<>();
+    final List<GroupId> leaderless = new ArrayList<>();
     long nanos;
     boolean hearsOthers;
 
@@ -81,7 +82,7 @@ final class RecordingPort implements TransactionPort {
 
     @Override
     public boolean hasLeader(GroupId group) {
-        return true;
+        return !leaderless.contains(group);
     }
 
     @Override

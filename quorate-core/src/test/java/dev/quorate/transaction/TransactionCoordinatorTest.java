@@ -10,6 +10,7 @@ import dev.quorate.transaction.TransactionEntry.Finish;
 import dev.quorate.transaction.TransactionEntry.Lock;
 import dev.quorate.transaction.TransactionEntry.Stage;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ class TransactionCoordinatorTest {
     @Test
     void aTimeoutNamesUndeclaredKeysAsItsCause() {
         lockTwo(0);
-        for (int slot = 100; slot < 140; slot++) {
+        for (int slot = 100; slot < 130; slot++) {
             coordinator.take(
                     new CoordinatorInput.Extend(
                             runs.getLast().run(), 1, SlotSet.of(slot), List.of()));
@@ -144,7 +145,22 @@ class TransactionCoordinatorTest {
         }
         pass(5_000);
         assertThat(String.valueOf(done.getFirst().failure()))
-                .contains("TIMEOUT", "undeclared keys 40 times");
+                .contains("TIMEOUT", "undeclared keys 30 times");
+    }
+
+    @Test
+    void afterManyUndeclaredKeysAllGroupsWithALeaderAreLockedInOnePass() {
+        port.leaderless.add(new GroupId(50));
+        lockTwo(0);
+        for (int i = 0; i <= PendingTransaction.NARROW_EXTENSIONS; i++) {
+            coordinator.take(
+                    new CoordinatorInput.Extend(
+                            runs.getLast().run(), 1, SlotSet.of(100 + 16 * i), List.of()));
+            assertThat(port.open()).hasSize(i < PendingTransaction.NARROW_EXTENSIONS ? 1 : 1_023);
+            port.next().grant(100 + i);
+        }
+
+        assertThat(port.open()).contains("Lock g49").doesNotContain("Lock g50");
     }
 
     @Test

@@ -53,7 +53,7 @@ public enum CrossSlotScenario implements CountingScenario {
         }
     }
 
-    private SimConfig config(Prng random) {
+    SimConfig config(Prng random) {
         SimConfig usual = StoreScenario.STORE_CALM.config(random);
         if (this != STORE_LARGE) {
             return usual;

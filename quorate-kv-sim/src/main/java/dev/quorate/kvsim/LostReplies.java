@@ -58,6 +58,8 @@ final class LostReplies extends PlainPortStore {
         lossesLeft = 0;
         losesAll = true;
         watch(clients.getFirst());
+        // the leaders are alive, so the node takes them for busy, and retries for over a minute
+        cluster.await("the end of WATCH", Duration.ofMinutes(2), rest::unfinished);
         rest.await();
 
         replies.forEach((key, reply) ->

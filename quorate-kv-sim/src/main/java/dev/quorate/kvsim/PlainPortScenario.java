@@ -12,7 +12,11 @@ public enum PlainPortScenario implements CountingScenario {
     /// Replies to commits and to `WATCH` are lost: [LostReplies].
     STORE_DOUBT,
     /// Keys expire during transactions: [ExpiringPairs].
-    STORE_EXPIRY;
+    STORE_EXPIRY,
+    /// Greedy clients share a node with modest ones: [GreedyClients].
+    STORE_GREEDY,
+    /// Requests use very many keys: [WideRequests].
+    STORE_WIDE;
 
     @Override
     public String label() {
@@ -25,10 +29,14 @@ public enum PlainPortScenario implements CountingScenario {
                 switch (this) {
                     case STORE_DOUBT -> new LostReplies(cluster);
                     case STORE_EXPIRY -> new ExpiringPairs(cluster);
+                    case STORE_GREEDY -> new GreedyClients(cluster);
+                    case STORE_WIDE -> new WideRequests(cluster);
                 };
         cluster.create(
                 store,
-                StoreScenario.STORE_CALM.config(store.random),
+                this == STORE_GREEDY || this == STORE_WIDE
+                        ? CrossSlotScenario.STORE_LARGE.config(store.random)
+                        : StoreScenario.STORE_CALM.config(store.random),
                 Faults.NONE,
                 1,
                 ClusterVersion.LATEST);

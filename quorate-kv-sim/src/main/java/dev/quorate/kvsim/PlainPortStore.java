@@ -1,5 +1,7 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kv.client.ClientRegistry;
+import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.ClientInitializer;
@@ -26,6 +28,7 @@ abstract class PlainPortStore extends SimProgram {
             new StoreMachine.Sizes(200_000, 1_000, BurstClients.KEPT_BYTES);
 
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
+    private final Map<NodeId, ClientRegistry> registries = new HashMap<>();
     private final List<PlainClient> clients = new ArrayList<>();
 
     PlainPortStore(SimCluster cluster) {
@@ -63,6 +66,11 @@ abstract class PlainPortStore extends SimProgram {
             queued.clear();
         }
 
+        /// See [RespChannel#stopReading].
+        Runnable stopReading() {
+            return channel.stopReading();
+        }
+
         boolean isIdle() {
             return callbacks.isEmpty();
         }
@@ -75,14 +83,33 @@ abstract class PlainPortStore extends SimProgram {
         return clients.getLast();
     }
 
+    /// Queues a call that must have this reply.
+    PlainClient expect(PlainClient client, String commands, String expected) {
+        return client.call(
+                commands,
+                reply -> {
+                    if (!reply.equals(expected)) {
+                        throw cluster.unsafe("%.100s replies %.200s".formatted(commands, reply));
+                    }
+                });
+    }
+
+    /// The memory that the clients of a node hold.
+    long heldBytes(NodeId node) {
+        return Objects.requireNonNull(registries.get(node)).counters().heldBytes();
+    }
+
+    /// The options of a node's listener.
+    KvServerOptions options() {
+        return RespChannel.options(ListenerRole.PLAIN).withOrder(CommandOrder.CONNECTION);
+    }
+
     @Override
     void prepare(StoreProcess process) {
-        listeners.put(
-                process,
-                RespChannel.listener(
-                        process.node,
-                        RespChannel.options(ListenerRole.PLAIN)
-                                .withOrder(CommandOrder.CONNECTION)));
+        KvServerOptions options = options();
+        ClientRegistry registry = new ClientRegistry(process.node, options);
+        registries.put(process.id, registry);
+        listeners.put(process, RespChannel.listener(process.node, options, registry));
     }
 
     @Override

@@ -12,6 +12,9 @@ import dev.quorate.types.VShardId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,7 +63,8 @@ final class RespChannel {
         return listener(node, options, new ClientRegistry(node, options));
     }
 
-    private static ClientInitializer listener(
+    /// A listener with these options and clients.
+    static ClientInitializer listener(
             Cluster node, KvServerOptions options, ClientRegistry clients) {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, clients, options.listeners().getFirst());
@@ -123,6 +127,17 @@ final class RespChannel {
         return replies;
     }
 
+    /// Leaves replies in the server's send buffer, and returns the action that reads again.
+    Runnable stopReading() {
+        ChannelHandler fullSocket =
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void flush(ChannelHandlerContext ctx) {}
+                };
+        channel.pipeline().addFirst(fullSocket);
+        return () -> channel.pipeline().remove(fullSocket).flush();
+    }
+
     /// Whether the server has not closed the connection.
     boolean isOpen() {
         channel.runPendingTasks();
@@ -147,7 +162,7 @@ final class RespChannel {
             return RedisModel.NIL;
         }
         return switch (line.charAt(0)) {
-            case '$' -> line(in);
+            case '$' -> text(in, Integer.parseInt(line.substring(1)));
             case '*' ->
                     RedisModel.array(
                             Stream.generate(() -> parse(in))
@@ -158,9 +173,12 @@ final class RespChannel {
     }
 
     private static String line(ByteBuf in) {
-        String line =
-                in.readCharSequence(in.bytesBefore((byte) '\r'), StandardCharsets.UTF_8).toString();
+        return text(in, in.bytesBefore((byte) '\r'));
+    }
+
+    private static String text(ByteBuf in, int length) {
+        String text = in.readCharSequence(length, StandardCharsets.UTF_8).toString();
         in.skipBytes(2);
-        return line;
+        return text;
     }
 }

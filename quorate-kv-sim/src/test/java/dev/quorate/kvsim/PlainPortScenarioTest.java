@@ -16,4 +16,16 @@ class PlainPortScenarioTest {
         assertThat(PlainPortScenario.STORE_EXPIRY.count(1, 4))
                 .containsKeys("live pairs", "expired pairs");
     }
+
+    @Test
+    void noGreedyClientMakesAModestOneFail() {
+        assertThat(PlainPortScenario.STORE_GREEDY.count(1, 3))
+                .containsKeys("wide_scripts", "late replies", "waits beyond two deadlines");
+    }
+
+    @Test
+    void theLogEntriesOfARequestDoNotGrowWithItsKeys() {
+        assertThat(PlainPortScenario.STORE_WIDE.count(1, 2))
+                .containsKeys("measured requests", "competitions");
+    }
 }

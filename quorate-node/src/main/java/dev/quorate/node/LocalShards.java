@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 /// if the vShard was moving to another group.
 final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner.Source {
     private static final long PAUSE_MILLIS = 5;
+    private static final long RETRY_NANOS_MIN = 500_000_000;
 
     private final RequestGateway gateway;
     private final ViewTracker view;
@@ -124,7 +125,7 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
                 sent,
                 sent.thenCompose(outcome -> {
                     noteFailure(request, outcome);
-                    if (retries && isMoving(outcome)) {
+                    if (retries && (isMoving(outcome) || isLockedEarly(outcome, endNanos))) {
                         return again(endNanos, request, outcome);
                     }
                     if (outcome instanceof Outcome.Applied) {
@@ -176,6 +177,14 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
         return outcome instanceof Rejected(Code code, Retry retry, _, _)
                 && code == Code.CHANGE_UNDER_WAY
                 && retry == Retry.LATER;
+    }
+
+    /// Whether a leader has ended a long wait for a lock well before the deadline.
+    private boolean isLockedEarly(Outcome outcome, long endNanos) {
+        return outcome instanceof Rejected(Code code, Retry retry, _, _)
+                && code == Code.TIMEOUT
+                && retry == Retry.LATER
+                && endNanos - gateway.scheduler().nanos() > RETRY_NANOS_MIN;
     }
 
     /// Repeats the request after a pause, when this node may know the new group.

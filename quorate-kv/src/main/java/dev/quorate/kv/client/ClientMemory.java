@@ -6,16 +6,15 @@ import java.util.List;
 
 /// Limits the total memory for requests and answers of all clients.
 ///
-/// Before a command starts, its connection reserves the largest size that the answer may have, and
-/// returns the excess when the answer is known. A connection without a reservation stops reading
-/// from its client. Reservations are granted in the order of the requests.
+/// Before a command starts, its connection reserves room for the answer, and returns the excess
+/// when the answer is known. A connection without a reservation stops reading from its client.
+/// Reservations are granted in the order of the requests.
 ///
 /// Thread-safe.
 public final class ClientMemory {
     private final long bytesMax;
     private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
     private long usedBytes;
-    private long queuedBytes;
 
     private record Waiter(long bytes, Runnable granted) {}
 
@@ -57,20 +56,22 @@ public final class ClientMemory {
         adjust(-bytes);
     }
 
-    /// Adds to the memory of long open transactions, which may have half as much again. It is not
-    /// waited for: their clients decide when they end.
-    ///
-    /// @param ownBytes what this transaction has already; a single one may exceed the limit
-    /// @return false if there is no room
-    synchronized boolean queue(long bytes, long ownBytes) {
-        boolean fits = queuedBytes == ownBytes || queuedBytes + bytes <= bytesMax / 2;
-        queuedBytes += fits ? bytes : 0;
-        return fits;
+    /// Reserves memory only if at most `1 / divisor` of the limit is in use afterwards.
+    public synchronized boolean reserveSpare(long bytes, int divisor) {
+        boolean isSpare = waiting.isEmpty() && usedBytes + bytes <= bytesMax / divisor;
+        usedBytes += isSpare ? bytes : 0;
+        return isSpare;
     }
 
-    /// Releases memory from [#queue].
-    synchronized void dequeue(long bytes) {
-        queuedBytes -= bytes;
+    /// Exchanges a reservation for a larger one, which is granted before all others. Connections
+    /// that kept the old one meanwhile could deadlock.
+    ///
+    /// @param granted runs on any thread, perhaps within this call
+    public void exchange(long heldBytes, long bytes, Runnable granted) {
+        synchronized (this) {
+            waiting.addFirst(new Waiter(bytes, granted));
+        }
+        release(heldBytes);
     }
 
     private boolean fits(long bytes) {

@@ -16,6 +16,8 @@ import java.util.function.Predicate;
 public final class ClientRegistry {
     private final ClientMemory memory;
     private final ClientMemory largeMemory;
+    private final ClientMemory retryMemory;
+    private final TransactionMemory transactionMemory;
     private final LiveCounters counters;
     private final CommandStats commandStats = new CommandStats();
     private final SlowLog slowLog;
@@ -37,8 +39,10 @@ public final class ClientRegistry {
         this.nodeScripts = new NodeScripts(cluster, scripts);
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
-        this.largeMemory = new ClientMemory(options.clientBytesMax());
-        this.counters = new LiveCounters(memory);
+        this.retryMemory = new ClientMemory(options.clientBytesMax() / 4);
+        this.largeMemory = new ClientMemory(options.clientBytesMax() / 4 * 3);
+        this.transactionMemory = new TransactionMemory(options.clientBytesMax() / 2);
+        this.counters = new LiveCounters(() -> memory.usedBytes() + transactionMemory.usedBytes());
         this.connectionsLimit = options.connectionsMax();
         this.connectionsMax = connectionsLimit;
         this.idle = options.idle();
@@ -64,6 +68,21 @@ public final class ClientRegistry {
     /// The memory for large requests and replies, so that small ones never wait for them.
     public ClientMemory largeMemory() {
         return largeMemory;
+    }
+
+    /// The memory for small commands that run again because their reply was larger than expected.
+    public ClientMemory retryMemory() {
+        return retryMemory;
+    }
+
+    /// The memory for queued commands and watched keys.
+    public TransactionMemory transactionMemory() {
+        return transactionMemory;
+    }
+
+    /// Whether a connection waits for memory for a request or a reply.
+    public boolean isShortOfMemory() {
+        return memory.isShort() || retryMemory.isShort() || largeMemory.isShort();
     }
 
     public LiveCounters liveCounters() {

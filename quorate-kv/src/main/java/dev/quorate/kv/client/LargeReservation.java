@@ -6,8 +6,8 @@ import java.util.concurrent.RejectedExecutionException;
 /// The memory of one large request or reply, from the pool that all of them share. Owned by the
 /// connection's event loop.
 ///
-/// Only the first unanswered request of a connection takes it, and only once. So its holder waits
-/// for no other reservation, and the pool cannot deadlock.
+/// Only the first unanswered request of a connection takes it, and only one at a time. So its
+/// holder waits for no other reservation, and the pool cannot deadlock.
 public final class LargeReservation {
     private final ClientMemory pool;
     private final Executor loop;

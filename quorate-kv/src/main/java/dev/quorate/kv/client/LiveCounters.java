@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,10 +34,10 @@ public final class LiveCounters {
     private final LongAdder moved = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final Map<String, LongAdder> errorsByCode = new ConcurrentSkipListMap<>();
-    private final ClientMemory memory;
+    private final LongSupplier heldBytes;
 
-    LiveCounters(ClientMemory memory) {
-        this.memory = memory;
+    LiveCounters(LongSupplier heldBytes) {
+        this.heldBytes = heldBytes;
     }
 
     public void answered(Reply reply) {
@@ -94,6 +95,6 @@ public final class LiveCounters {
                 unknown.sum(),
                 bytesIn.sum(),
                 bytesOut.sum(),
-                memory.usedBytes());
+                heldBytes.getAsLong());
     }
 }

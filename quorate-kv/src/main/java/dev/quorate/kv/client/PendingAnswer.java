@@ -1,6 +1,7 @@
 package dev.quorate.kv.client;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.node.Scheduler;
@@ -29,7 +30,10 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     private final Scheduler scheduler;
     private final long sinceNanos;
     private final List<Bytes> request;
+    private final long reservedBytes;
     private long heldBytes;
+    private long replyBytes;
+    private ReplyLimit limit = ReplyLimit.NONE;
     private long tookNanos;
     private volatile @Nullable WriteTimes times;
     private @Nullable Reply reply;
@@ -60,6 +64,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
 
         this.requestBytes = requestBytes;
         this.heldBytes = heldBytes;
+        this.reservedBytes = heldBytes;
     }
 
     public Protocol protocol() {
@@ -89,6 +94,26 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     /// Total size of the request's arguments.
     public long requestBytes() {
         return requestBytes;
+    }
+
+    /// Memory that was reserved at first.
+    public long reservedBytes() {
+        return reservedBytes;
+    }
+
+    /// Size of the answer, once it is known.
+    public long replyBytes() {
+        return replyBytes;
+    }
+
+    /// The reply for which there is memory.
+    public ReplyLimit limit() {
+        return limit;
+    }
+
+    /// Sets [#limit()].
+    public void limit(ReplyLimit reserved) {
+        limit = reserved;
     }
 
     /// Memory that is still reserved.
@@ -165,6 +190,9 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
 
     /// Makes it a large request, which releases this memory when its answer is sent.
     public void large(LargeReservation reservation) {
+        if (large != null) {
+            large.release();
+        }
         large = reservation;
     }
 
@@ -187,6 +215,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
         reply = mapping.apply(known);
         tookNanos = ageNanos();
         long bytes = Reply.sizeBytes(known);
+        replyBytes = bytes;
         if (large != null && large.isGranted()) {
             large.shrink(bytes);
             bytes = 0;

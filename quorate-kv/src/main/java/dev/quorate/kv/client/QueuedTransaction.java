@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
 /// loop only, which waits for the answer to `WATCH`.
 public final class QueuedTransaction {
-    /// Size of the arguments of a short transaction; the only kind before cluster version 4.
+    /// Largest size of the arguments of a transaction before cluster version 4.
     private static final long SHORT_BYTES_MAX = 1 << 20;
 
     /// Memory of a queued argument beside its bytes.
@@ -58,11 +58,7 @@ public final class QueuedTransaction {
     private RequestSize size = RequestSize.NONE;
     private RequestSize executed = RequestSize.NONE;
 
-    // memory that is reserved like that of requests, and through ClientMemory.queue
-    private long bytes;
-    private long longBytes;
-
-    private long watchedBytes;
+    private RequestSize watchedSize = RequestSize.NONE;
     private boolean isOpen;
     private boolean isAborted;
 
@@ -90,9 +86,7 @@ public final class QueuedTransaction {
     /// A command with this name was refused. If it was a `WATCH`, the next `EXEC` replies nil,
     /// since clients that pipeline do not look at the error.
     public void refused(Bytes name) {
-        if (!isOpen
-                && name.length() == "watch".length()
-                && CommandSpec.lower(name).equals("watch")) {
+        if (!isOpen && isNamed(name, "watch")) {
             watched.expect();
         }
     }
@@ -101,6 +95,24 @@ public final class QueuedTransaction {
     public void abort() {
         isAborted = true;
         steps.clear();
+        size = RequestSize.NONE;
+    }
+
+    /// Estimated memory of the queued commands and watched keys, with a further request.
+    public long memoryBytes(RequestSize further) {
+        RequestSize all = size.plus(watchedSize).plus(further);
+        return all.bytes() + ARGUMENT_BYTES * all.arguments();
+    }
+
+    /// Whether a request with this name is kept until the transaction ends.
+    public boolean keeps(Bytes name) {
+        return isOpen
+                ? !isNamed(name, "exec") && !isNamed(name, "discard")
+                : isNamed(name, "watch");
+    }
+
+    private static boolean isNamed(Bytes name, String command) {
+        return name.length() == command.length() && CommandSpec.lower(name).equals(command);
     }
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
@@ -109,12 +121,11 @@ public final class QueuedTransaction {
             CommandSpec spec,
             List<Bytes> request,
             Plan command,
-            ShardRoute route,
-            ClientMemory memory)
+            ShardRoute route)
             throws RefusedException {
         Queued queued = new Queued(spec, request, command, session.takeReplyMapping());
         if (!isAborted) {
-            count(request, route, memory);
+            count(request, route);
             steps.add(queued);
         }
         if (command instanceof Plan.Answer) {
@@ -134,12 +145,10 @@ public final class QueuedTransaction {
         return new Plan.Answer(QUEUED);
     }
 
-    private void count(List<Bytes> request, ShardRoute route, ClientMemory memory)
-            throws RefusedException {
-        RequestSize own = RequestSize.of(request);
-        size = size.plus(own);
-        if (!route.hasLargeRequests() || (size.bytes() <= SHORT_BYTES_MAX && !size.isLarge())) {
-            bytes += reserve(request, memory, bytes, SHORT_BYTES_MAX, "the transaction");
+    private void count(List<Bytes> request, ShardRoute route) throws RefusedException {
+        size = size.plus(RequestSize.of(request));
+        if (!route.hasLargeRequests()) {
+            requireAtMost(size, SHORT_BYTES_MAX, "the transaction");
             return;
         }
         if (size.bytes() > Limits.REQUEST_BYTES_MAX
@@ -149,16 +158,6 @@ public final class QueuedTransaction {
                             .formatted(Limits.REQUEST_BYTES_MAX, Limits.REQUEST_ARGUMENTS_MAX));
         }
         size.requireMemory();
-        long moreBytes = own.bytes() + ARGUMENT_BYTES * own.arguments();
-        if (!memory.queue(moreBytes, longBytes)) {
-            throw shortOfMemory();
-        }
-        longBytes += moreBytes;
-    }
-
-    private static RefusedException shortOfMemory() {
-        return RefusedException.because(
-                "ERR there is too little memory for the transaction; try again later");
     }
 
     /// The size of the commands that the last request has executed, if that was `EXEC`.
@@ -189,22 +188,11 @@ public final class QueuedTransaction {
         });
     }
 
-    /// Counts a request towards the memory of all clients, until the transaction ends.
-    ///
-    /// @return its size
-    private static long reserve(
-            List<Bytes> request, ClientMemory memory, long bytesBefore, long bytesMax, String what)
+    private static void requireAtMost(RequestSize size, long bytesMax, String what)
             throws RefusedException {
-        long size = request.stream().mapToLong(Bytes::length).sum();
-
-        if (bytesBefore + size > bytesMax) {
+        if (size.bytes() > bytesMax) {
             throw RefusedException.because("ERR " + what + " exceeds " + bytesMax + " bytes");
         }
-        if (memory.isShort()) {
-            throw shortOfMemory();
-        }
-        memory.adjust(size);
-        return size;
     }
 
     /// A step as a part of the entry in a slot's group. Scripts get the rules that the user has
@@ -233,12 +221,7 @@ public final class QueuedTransaction {
     }
 
     /// `EXEC`.
-    public Plan execute(
-            ClientSession session,
-            Users users,
-            AccessRules rules,
-            ShardRoute route,
-            ClientMemory memory)
+    public Plan execute(ClientSession session, Users users, AccessRules rules, ShardRoute route)
             throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
@@ -252,7 +235,7 @@ public final class QueuedTransaction {
         boolean isGuarded = watched.isComplete();
         List<Queued> queued = List.copyOf(steps);
         executed = wasAborted ? RequestSize.NONE : size;
-        end(memory);
+        end();
         if (wasAborted) {
             session.select(before);
             throw RefusedException.because(
@@ -352,22 +335,18 @@ public final class QueuedTransaction {
     }
 
     /// `DISCARD`.
-    public Plan discard(ClientSession session, ClientMemory memory) throws RefusedException {
+    public Plan discard(ClientSession session) throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR DISCARD without MULTI");
         }
         session.select(before);
-        end(memory);
+        end();
         return new Plan.Answer(Reply.OK);
     }
 
     /// Forgets everything, also when the client disconnects.
-    public void end(ClientMemory memory) {
-        memory.release(bytes + watchedBytes);
-        memory.dequeue(longBytes);
-        watchedBytes = 0;
-        bytes = 0;
-        longBytes = 0;
+    public void end() {
+        watchedSize = RequestSize.NONE;
         size = RequestSize.NONE;
         steps.clear();
         replacements.clear();
@@ -382,7 +361,7 @@ public final class QueuedTransaction {
     }
 
     /// `WATCH`.
-    public Plan watch(CommandSpec spec, List<Bytes> request, ShardRoute route, ClientMemory memory)
+    public Plan watch(CommandSpec spec, List<Bytes> request, ShardRoute route)
             throws RefusedException {
         List<Bytes> keys = spec.keys(request);
         boolean spansSlots = route.spansSlots();
@@ -407,13 +386,9 @@ public final class QueuedTransaction {
         if (watched.includes(keys)) {
             return new Plan.Answer(Reply.OK);
         }
-        watchedBytes +=
-                reserve(
-                        request,
-                        memory,
-                        watchedBytes,
-                        Limits.COMMAND_BYTES_MAX,
-                        "the list of watched keys");
+        requireAtMost(
+                watchedSize.plus(asked), Limits.COMMAND_BYTES_MAX, "the list of watched keys");
+        watchedSize = watchedSize.plus(asked);
         watchedSlot = slotOfKeys;
         WatchedVersions versions = watched;
         versions.expect();
@@ -421,9 +396,9 @@ public final class QueuedTransaction {
     }
 
     /// `UNWATCH`. Within a transaction it comes too late to have an effect.
-    public Plan unwatch(ClientMemory memory) {
+    public Plan unwatch() {
         if (!isOpen) {
-            end(memory);
+            end();
         }
         return new Plan.Answer(Reply.OK);
     }

@@ -26,6 +26,9 @@ public final class QueryCodec {
     /// In place of the version, from cluster version 4 on: a reply that is not small is refused.
     private static final int SMALL = 2;
 
+    /// The same with a [ReplyLimit], from cluster version 5 on.
+    private static final int LIMITED = 3;
+
     private static final int GET = 1;
     private static final int GET_MANY = 2;
     private static final int EXISTS = 3;
@@ -68,14 +71,25 @@ public final class QueryCodec {
         return encode(query, new BytesWriter().u8(VERSION));
     }
 
-    /// Encodes a query that gets [Reply.TooLarge] unless its reply is small.
-    public static Bytes encodeSmall(KvQuery query) {
-        return encode(query, new BytesWriter().u8(SMALL));
+    /// Encodes a query that gets [Reply.TooLarge] unless the limit admits its reply.
+    public static Bytes encodeSmall(KvQuery query, ReplyLimit limit) {
+        BytesWriter out = new BytesWriter();
+        return encode(query, limit.isNone() ? out.u8(SMALL) : out.u8(LIMITED).i32(limit.bytes()));
     }
 
-    /// Whether a query is from [#encodeSmall].
-    public static boolean isSmall(Bytes encoded) {
-        return !encoded.isEmpty() && encoded.at(0) == SMALL;
+    /// The limit of a valid query; null unless it is from [#encodeSmall].
+    public static @Nullable ReplyLimit limitOf(Bytes encoded) {
+        return readHeader(new BytesReader(encoded));
+    }
+
+    private static @Nullable ReplyLimit readHeader(BytesReader in) {
+        int header = in.u8();
+        return switch (header) {
+            case VERSION -> null;
+            case SMALL -> ReplyLimit.NONE;
+            case LIMITED -> new ReplyLimit(in.i32());
+            default -> throw new MalformedBytes("query of version " + header);
+        };
     }
 
     private static Bytes encode(KvQuery query, BytesWriter out) {
@@ -132,10 +146,7 @@ public final class QueryCodec {
     /// @throws MalformedBytes if the bytes are not exactly one query of a known version
     public static KvQuery decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
-        int version = in.u8();
-        if (version != VERSION && version != SMALL) {
-            throw new MalformedBytes("query of version " + version);
-        }
+        var _ = readHeader(in);
         int opcode = in.u8();
         KvQuery query =
                 switch (opcode) {

@@ -39,8 +39,8 @@ public sealed interface Reply {
     /// return this type, so it is safe to run the script again as a transaction.
     record OtherSlots(String text) implements AnyError {}
 
-    /// The request or its reply is not small, and the request had no effect. The node reserves
-    /// memory, and executes it as a large one. No script can return this type.
+    /// The request or its reply is not small, or exceeds its [ReplyLimit], and the request had no
+    /// effect. The node reserves memory, and executes it again. No script can return this type.
     ///
     /// @param bytes size of the request or the reply
     record TooLarge(long bytes) implements AnyError {
@@ -66,6 +66,9 @@ public sealed interface Reply {
             /// Not executed: there is no leader, or no room for the request.
             UNAVAILABLE,
 
+            /// Not executed in time although all groups have leaders: it is slow, or waits for
+            /// other requests.
+            BUSY,
             /// Perhaps executed.
             UNKNOWN;
 
@@ -77,7 +80,7 @@ public sealed interface Reply {
 
         /// Whether the node may send the command again.
         public boolean isTemporary() {
-            return cause == Cause.PAUSED || cause == Cause.UNAVAILABLE;
+            return cause == Cause.PAUSED || cause == Cause.UNAVAILABLE || cause == Cause.BUSY;
         }
 
         /// The error that no client retries (rule R21).

@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 /// is the byte 1, or the byte 2 and the cluster version whose semantics apply, from 4 on. Steps of
 /// a transaction have the header 1 and the semantics of the transaction.
 ///
+/// From cluster version 5 on, the header may be the byte 3, the version, and a [ReplyLimit].
+///
 /// Logs contain these bytes, so numbers are never reused. A new field or choice needs a new opcode,
 /// for which [#versionOf] returns the cluster version that supports it.
 public final class WriteCodec {
     private static final int VERSION = 1;
     private static final int VERSIONED = 2;
+    private static final int LIMITED = 3;
+    private static final int LIMITED_HEADER_BYTES = 2 + Integer.BYTES;
     private static final int SET = 1;
     private static final int DELETE = 2;
     private static final int INCREMENT = 3;
@@ -85,6 +89,27 @@ public final class WriteCodec {
                 clusterVersion < ClusterVersion.V4
                         ? out.u8(VERSION)
                         : out.u8(VERSIONED).u8(clusterVersion));
+    }
+
+    /// The same with a limit, which applies to each write of a batch.
+    public static Bytes encode(KvWrite write, int clusterVersion, ReplyLimit limit) {
+        return limit.isNone()
+                ? encode(write, clusterVersion)
+                : encode(
+                        write, new BytesWriter().u8(LIMITED).u8(clusterVersion).i32(limit.bytes()));
+    }
+
+    /// The limit of a valid write.
+    public static ReplyLimit limitOf(Bytes encoded) {
+        return encoded.at(0) == LIMITED ? readHeader(new BytesReader(encoded)) : ReplyLimit.NONE;
+    }
+
+    private static ReplyLimit readHeader(BytesReader in) {
+        int header = in.u8();
+        if (header != VERSION && !isKnown(header, in.u8())) {
+            throw new MalformedBytes("write of version " + header);
+        }
+        return header == LIMITED ? new ReplyLimit(in.i32()) : ReplyLimit.NONE;
     }
 
     private static Bytes encode(KvWrite write, BytesWriter out) {
@@ -186,16 +211,26 @@ public final class WriteCodec {
             return versionOfOpcode(encoded.at(1), encoded);
         }
         int version = encoded.at(1) & 0xff;
-        boolean isKnown = encoded.at(0) == VERSIONED && isKnown(version) && encoded.length() > 2;
-        return isKnown ? Math.max(version, versionOfOpcode(encoded.at(2), encoded)) : UNKNOWN;
+        int opcodeAt = opcodeAt(encoded);
+        boolean isKnown = isKnown(encoded.at(0), version) && encoded.length() > opcodeAt;
+        return isKnown
+                ? Math.max(version, versionOfOpcode(encoded.at(opcodeAt), encoded))
+                : UNKNOWN;
     }
 
-    private static boolean isKnown(int version) {
-        return version >= ClusterVersion.V4 && version <= ClusterVersion.LATEST;
+    /// The position of the opcode behind a header with a cluster version.
+    private static int opcodeAt(Bytes encoded) {
+        return encoded.at(0) == LIMITED ? LIMITED_HEADER_BYTES : 2;
+    }
+
+    private static boolean isKnown(int header, int version) {
+        return ((header == VERSIONED && version >= ClusterVersion.V4)
+                        || (header == LIMITED && version >= ClusterVersion.V5))
+                && version <= ClusterVersion.LATEST;
     }
 
     private static int versionOfOpcode(int opcode, Bytes encoded) {
-        if (opcode >= BATCH && opcode <= CLEAR_DATABASE && encoded.at(0) == VERSIONED) {
+        if (opcode >= BATCH && opcode <= CLEAR_DATABASE && encoded.at(0) != VERSION) {
             return ClusterVersion.V4;
         }
         if (opcode < SET || opcode > RUN_SCRIPT_WITH_SELECTORS) {
@@ -209,7 +244,7 @@ public final class WriteCodec {
 
     /// The cluster version whose semantics apply to a valid write. Versions 1 to 3 have the same.
     public static int semanticsOf(Bytes encoded) {
-        return encoded.at(0) == VERSIONED ? encoded.at(1) & 0xff : ClusterVersion.V3;
+        return encoded.at(0) != VERSION ? encoded.at(1) & 0xff : ClusterVersion.V3;
     }
 
     private static int versionOfSteps(Bytes transaction) {
@@ -268,10 +303,7 @@ public final class WriteCodec {
     /// @throws MalformedBytes if the bytes are not exactly one write of a known version
     public static KvWrite decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
-        int version = in.u8();
-        if (version != VERSION && !(version == VERSIONED && isKnown(in.u8()))) {
-            throw new MalformedBytes("write of version " + version);
-        }
+        var _ = readHeader(in);
         KvWrite write = body(in);
         in.end();
         return write;
@@ -379,11 +411,12 @@ public final class WriteCodec {
 
     /// Header and opcode of a write that is [#UNKNOWN], for a message.
     public static String describe(Bytes encoded) {
-        return encoded.at(0) == VERSIONED && encoded.length() > 2
+        return (encoded.at(0) == VERSIONED || encoded.at(0) == LIMITED)
+                        && encoded.length() > opcodeAt(encoded)
                 ? "cluster version "
                         + (encoded.at(1) & 0xff)
                         + " and opcode "
-                        + (encoded.at(2) & 0xff)
+                        + (encoded.at(opcodeAt(encoded)) & 0xff)
                 : "format " + (encoded.at(0) & 0xff) + " and opcode " + (encoded.at(1) & 0xff);
     }
 

@@ -34,7 +34,6 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Shared state of the clients of one listener: cluster, command table and counters. Plans the
@@ -60,10 +59,10 @@ public final class CommandDispatcher {
     private final ServerInfo serverInfo;
     private final ShardRoute route;
     private final KeyspaceCommands keyspace;
+    private final KeyStatistics statistics;
     private final KeyTransfer keyTransfer;
     private final WaitingLines waitingLines = new WaitingLines();
     private volatile Topology topology;
-    private volatile DatabaseSizes lastSizes = DatabaseSizes.NONE;
 
     /// Creates a dispatcher for `cluster`.
     ///
@@ -99,6 +98,7 @@ public final class CommandDispatcher {
                         clients.pubSub().nodes()::receivers);
         this.pubSubCommands = new PubSubCommands(clients, route);
         this.keyspace = new KeyspaceCommands(this::scope, route, role);
+        this.statistics = new KeyStatistics(keyspace, cluster.scheduler());
         // its steps run one after the other, and cannot be retried together
         this.keyTransfer =
                 new KeyTransfer(
@@ -182,6 +182,9 @@ public final class CommandDispatcher {
     /// they do not repeat commands themselves.
     public long retryNanos(Reply.Unserved refusal) {
         Duration time = options.retryTime();
+        if (Reply.Unserved.Cause.BUSY.explains(refusal) && time.isPositive()) {
+            return route.busyTime().toNanos();
+        }
         boolean isLonger = role == ListenerRole.PLAIN && time.isPositive();
         long nanos = time.multipliedBy(isLonger ? PLAIN_RETRY_FACTOR : 1).toNanos();
         // another node would not help, so the command waits here
@@ -306,8 +309,7 @@ public final class CommandDispatcher {
                                         call.spec(),
                                         request,
                                         queued(planner, call),
-                                        route,
-                                        memory());
+                                        route);
             }
             case REFUSED ->
                     throw RefusedException.because(
@@ -320,7 +322,7 @@ public final class CommandDispatcher {
                 }
             }
             case DISCARDS -> {
-                call.transaction().end(memory());
+                call.transaction().end();
                 yield planner.plan(call);
             }
         };
@@ -351,21 +353,15 @@ public final class CommandDispatcher {
         List<String> sections =
                 call.request().stream().skip(1).limit(64).map(CommandSpec::lower).toList();
         if (!serverInfo.wantsKeyspace(sections) || call.transaction().isOpen()) {
-            return new Plan.Answer(
-                    serverInfo.render(sections, clients.counters(), topology(), lastSizes));
+            return new Plan.Answer(info(sections, statistics.last()));
         }
         return new Plan.Exclusive(
-                () ->
-                        keyspace.sizes(/* withExpiring= */ true)
-                                .thenApply(sizes -> info(sections, sizes)),
+                () -> statistics.count().thenApply(sizes -> info(sections, sizes)),
                 INFO_BYTES_MAX,
                 true);
     }
 
-    private Reply info(List<String> sections, Reply counted) {
-        DatabaseSizes sizes =
-                Objects.requireNonNullElse(DatabaseSizes.of(counted), DatabaseSizes.NONE);
-        lastSizes = sizes;
+    private Reply info(List<String> sections, DatabaseSizes sizes) {
         return serverInfo.render(sections, clients.counters(), topology(), sizes);
     }
 

@@ -87,6 +87,14 @@ final class KeyspaceCommands {
                         groups.stream().reduce(VShardSet.NONE, VShardSet::union), withExpiring);
     }
 
+    /// Like [#sizes], but without the writes of transactions that still hold their locks.
+    CompletableFuture<Reply> sizesBesideLocks() {
+        return sumOf(
+                scope.get().groups().stream()
+                        .map(group -> size(group, /* withExpiring= */ true))
+                        .toList());
+    }
+
     private CompletableFuture<Reply> size(VShardSet group, boolean withExpiring) {
         return ask(
                 group,

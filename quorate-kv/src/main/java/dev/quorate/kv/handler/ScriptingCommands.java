@@ -178,13 +178,7 @@ final class ScriptingCommands {
         }
         QueuedTransaction transaction = client.transaction();
         Plan sameSlot = new Plan.Write(planned.slot(), new KvWrite.Delete(List.of()));
-        transaction.add(
-                client.session(),
-                client.spec(),
-                request,
-                sameSlot,
-                server.route(),
-                server.memory());
+        transaction.add(client.session(), client.spec(), request, sameSlot, server.route());
         CompletableFuture<Plan> call = transaction.replaceLast();
         return exclusive(
                 () -> ClusterScripts.of(server).fetch(List.of(name)),

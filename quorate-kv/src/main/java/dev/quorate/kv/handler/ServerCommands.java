@@ -293,7 +293,7 @@ final class ServerCommands {
 
     private static Reply reset(Call call) {
         call.server().clients().pubSub().leave(call.session().subscriber());
-        call.transaction().end(call.server().memory());
+        call.transaction().end();
         return call.session().reset();
     }
 }

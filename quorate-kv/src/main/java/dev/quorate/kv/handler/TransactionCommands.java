@@ -27,9 +27,7 @@ final class TransactionCommands {
                             .command("discard", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
                             .doc("2.0.0", "O(N)", "Forgets the commands since MULTI.")
-                            .runs(call ->
-                                    call.transaction()
-                                            .discard(call.session(), call.server().memory())),
+                            .runs(call -> call.transaction().discard(call.session())),
                     TRANSACTIONS
                             .command("exec", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
@@ -48,7 +46,7 @@ final class TransactionCommands {
                             .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.QUEUED)
                             .doc("2.2.0", "O(N)", "Forgets the watched keys.")
-                            .runs(call -> call.transaction().unwatch(call.server().memory())),
+                            .runs(call -> call.transaction().unwatch()),
                     TRANSACTIONS
                             .command("watch", -2, NOSCRIPT, LOADING, STALE, FAST)
                             .keys(1, -1)
@@ -69,12 +67,10 @@ final class TransactionCommands {
                         call.session(),
                         server.clients().users(),
                         server.rulesOf(call.session()),
-                        server.route(),
-                        server.memory());
+                        server.route());
     }
 
     private static Plan watch(Call call) throws RefusedException {
-        return call.transaction()
-                .watch(call.spec(), call.request(), call.server().route(), call.server().memory());
+        return call.transaction().watch(call.spec(), call.request(), call.server().route());
     }
 }

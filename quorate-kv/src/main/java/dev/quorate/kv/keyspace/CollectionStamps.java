@@ -14,13 +14,15 @@ final class CollectionStamps {
     /// The first of some consecutive stamps.
     ///
     /// @throws LimitExceeded if there are too many
-    long next(long micros, int count) {
+    long next(long micros, int count, Semantics semantics) {
         int first = micros == createdMicros ? created : 0;
         if (first + count > 1 << SHIFT) {
-            throw new LimitExceeded(
-                    "ERR a transaction or script may create at most "
-                            + (1 << SHIFT)
-                            + " collections; sorted sets count twice");
+            throw semantics.createsAnyCollections()
+                    ? LimitExceeded.ofWideRequest()
+                    : new LimitExceeded(
+                            "ERR a transaction or script may create at most "
+                                    + (1 << SHIFT)
+                                    + " collections; sorted sets count twice");
         }
         createdMicros = micros;
         created = first + count;

@@ -425,7 +425,7 @@ public final class Keyspace {
 
     /// The first of some consecutive stamps.
     public long newStamps(Bytes key, long micros, int count) {
-        return held == null ? stamps.next(micros, count) : held.newStamps(key, count);
+        return held == null ? stamps.next(micros, count, semantics()) : held.newStamps(key, count);
     }
 
     /// Gives a key another name in the same slot. The elements of a collection stay as they are.

@@ -1,11 +1,15 @@
 package dev.quorate.kv.keyspace;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.types.Limits;
 
 /// A command exceeds a limit that a single Redis server does not have. Applications do not expect
 /// that, so the whole entry is rolled back ([Semantics#rollsBackAtLimits]).
 public final class LimitExceeded extends RefusedWrite {
     private static final long serialVersionUID = 1L;
+
+    /// The size for which memory is reserved if the real one is not known yet.
+    private static final long UNMEASURED_BYTES = Limits.SMALL_ANSWER_BYTES_MAX / 2;
 
     private final boolean needsOtherSlots;
     private final long largeReplyBytes;
@@ -29,6 +33,12 @@ public final class LimitExceeded extends RefusedWrite {
     /// The node has not reserved memory for a reply of this size.
     public static LimitExceeded ofLargeReply(long bytes) {
         return new LimitExceeded("ERR the reply is not small", /* needsOtherSlots= */ false, bytes);
+    }
+
+    /// The request uses more keys or elements than a small one may. It runs again with more memory
+    /// and time, like one whose reply is too large.
+    public static LimitExceeded ofWideRequest() {
+        return ofLargeReply(UNMEASURED_BYTES);
     }
 
     /// Whether it is from [#ofLargeReply].

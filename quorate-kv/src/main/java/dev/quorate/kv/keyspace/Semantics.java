@@ -110,6 +110,12 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V5;
     }
 
+    /// Whether an entry that has no stamps left for new collections runs again as a transaction.
+    /// Before, it failed.
+    public boolean createsAnyCollections() {
+        return version >= ClusterVersion.V5;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, Elements.MOVED_MAX);

@@ -1,5 +1,6 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.types.Bytes;
@@ -39,6 +40,7 @@ public final class Work {
     public static final long LARGE_KEPT_BYTES_MAX = TransactionLimits.DEFAULT.writeBytesMax();
 
     private boolean isLarge;
+    private ReplyLimit replyLimit = ReplyLimit.NONE;
 
     private long left = Long.MAX_VALUE;
 
@@ -57,6 +59,7 @@ public final class Work {
     /// Begins an entry or a query.
     public void begin(long steps) {
         isLarge = false;
+        replyLimit = ReplyLimit.NONE;
         left = steps;
         doubtfulSteps = 0;
         earlierBytes += keptBytes;
@@ -73,6 +76,16 @@ public final class Work {
     /// Whether the request began with [#beginLarge].
     public boolean isLarge() {
         return isLarge;
+    }
+
+    /// Sets [#replyLimit] until the next request begins.
+    public void limitReply(ReplyLimit limit) {
+        replyLimit = limit;
+    }
+
+    /// The reply for which the node of a request that is not large has memory.
+    public ReplyLimit replyLimit() {
+        return replyLimit;
     }
 
     /// Whether a limit applies; queries of clients have none.

@@ -12,6 +12,7 @@ import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.DataRequests;
@@ -61,16 +62,18 @@ public final class ShardRoute {
     public static final Reply DOWN =
             new Reply.Unserved(Reply.Unserved.Cause.UNAVAILABLE, NOT_SERVED);
 
-    /// Time for one attempt of a forwarded read. A leader that was killed does not answer, and the
-    /// next attempt finds its successor.
-    private static final Duration FORWARDED_READ = Duration.ofSeconds(1);
+    /// For how many deadlines a command waits while the cluster is busy. By default that is 65
+    /// seconds, which outlasts the longest transaction.
+    private static final int BUSY_DEADLINES = 13;
 
     private final Cluster cluster;
     private final Shards shards;
     private final Duration deadline;
+    private final Duration busyTime;
     private final ReadLevel reads;
     private final ReadLevel readOnly;
     private final ScriptReach scripts = new ScriptReach();
+    private final LiveLeaders leaders = new LiveLeaders();
     private final @Nullable KeyTransactions transactions;
     private final ForwardedWrites forwarded;
     private final Map<KvQuery, CompletableFuture<Reply>> awaited = new ConcurrentHashMap<>();
@@ -92,6 +95,7 @@ public final class ShardRoute {
         this.cluster = cluster;
         this.shards = shards;
         this.deadline = deadline;
+        this.busyTime = deadline.multipliedBy(BUSY_DEADLINES);
         this.reads = reads;
         this.readOnly = readOnly;
         this.isReplica = role == ListenerRole.REPLICA;
@@ -130,16 +134,36 @@ public final class ShardRoute {
         return transactions != null && cluster.version() >= ClusterVersion.V4;
     }
 
+    /// Whether commands may have a [ReplyLimit].
+    public boolean hasReplyLimits() {
+        return transactions != null && cluster.version() >= ClusterVersion.V5;
+    }
+
+    /// How long a command may take while all groups have leaders.
+    public Duration busyTime() {
+        return busyTime;
+    }
+
+    /// The time for the attempt after one that was [Reply.Unserved.Cause#BUSY].
+    public Duration longerThan(Duration time) {
+        return Duration.ofNanos(Math.min(3 * time.toNanos(), busyTime.toNanos()));
+    }
+
     /// Executes a command of any size on the leaders. The future never fails.
     public CompletableFuture<Reply> execute(Plan.OnShard plan) {
         return orLarge(
                 switch (plan) {
                     case Plan.Write(int slot, KvWrite write) ->
-                            write(slot, write, _ -> {}, () -> {});
+                            write(slot, write, ReplyLimit.NONE, _ -> {}, () -> {});
                     case Plan.Read(int slot, KvQuery query) ->
-                            readSmall(slot, query, /* allowReplica= */ false);
+                            readSmall(
+                                    slot,
+                                    query,
+                                    /* allowReplica= */ false,
+                                    ReplyLimit.NONE,
+                                    deadline);
                     case Plan.Across(SlotRequest request) ->
-                            transact(List.of(request), List::getFirst, () -> {});
+                            transact(List.of(request), deadline, List::getFirst, () -> {});
                 },
                 plan,
                 /* allowReplica= */ false);
@@ -164,7 +188,7 @@ public final class ShardRoute {
         if (plan instanceof Plan.Read(int slot, KvQuery query)) {
             Bytes encoded = QueryCodec.encode(query);
             if (encoded.length() <= Limits.COMMAND_BYTES_MAX) {
-                return read(slot, encoded, allowReplica, deadline);
+                return read(slot, encoded, allowReplica, longerThan(deadline));
             }
         }
         boolean isAnywhere = plan instanceof Plan.Write(_, KvWrite write) && isMessage(write);
@@ -191,13 +215,16 @@ public final class ShardRoute {
     /// @param join makes the result from the replies of [KeyTransactions#run]
     /// @param published see there
     public CompletableFuture<Reply> transact(
-            List<SlotRequest> requests, Function<List<Reply>, Reply> join, Runnable published) {
+            List<SlotRequest> requests,
+            Duration time,
+            Function<List<Reply>, Reply> join,
+            Runnable published) {
         if (transactions == null) {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(
                             "CROSSSLOT keys in several slots need a server that runs in a node"));
         }
-        return replyOf(requests, transactions.run(requests, published), join);
+        return replyOf(requests, transactions.run(requests, time, published), join);
     }
 
     private CompletableFuture<Reply> replyOf(
@@ -237,20 +264,33 @@ public final class ShardRoute {
     /// @param times receives where the time went, if that was more than a millisecond
     /// @param published runs before the reply if the entry has published, from cluster version 4 on
     public CompletableFuture<Reply> write(
-            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
+            int slot,
+            KvWrite write,
+            ReplyLimit limit,
+            Consumer<WriteTimes> times,
+            Runnable published) {
         if (!NamedScripts.hasTexts(write)) {
-            return submit(slot, write, times, published);
+            return submit(slot, write, limit, times, published);
         }
-        return submit(slot, NamedScripts.withoutTexts(write), times, published)
+        return submit(slot, NamedScripts.withoutTexts(write), limit, times, published)
                 .thenCompose(reply ->
                         reply.equals(NamedScripts.MISSING)
-                                ? submit(slot, NamedScripts.withTextsOnce(write), times, published)
+                                ? submit(
+                                        slot,
+                                        NamedScripts.withTextsOnce(write),
+                                        limit,
+                                        times,
+                                        published)
                                 : CompletableFuture.completedFuture(reply));
     }
 
     private CompletableFuture<Reply> submit(
-            int slot, KvWrite write, Consumer<WriteTimes> times, Runnable published) {
-        Bytes command = WriteCodec.encode(write, cluster.version());
+            int slot,
+            KvWrite write,
+            ReplyLimit limit,
+            Consumer<WriteTimes> times,
+            Runnable published) {
+        Bytes command = WriteCodec.encode(write, cluster.version(), limit);
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(tooLarge(command));
         }
@@ -311,34 +351,48 @@ public final class ShardRoute {
     /// @param allowReplica whether a replica on this node may answer if it is not the leader
     public CompletableFuture<Reply> read(int slot, KvQuery query, boolean allowReplica) {
         return orLarge(
-                readSmall(slot, query, allowReplica), new Plan.Read(slot, query), allowReplica);
+                readSmall(slot, query, allowReplica, ReplyLimit.NONE, deadline),
+                new Plan.Read(slot, query),
+                allowReplica);
     }
 
     /// Like [#read(int, KvQuery, boolean)], but the reply may be [Reply.TooLarge].
-    public CompletableFuture<Reply> readSmall(int slot, KvQuery query, boolean allowReplica) {
+    public CompletableFuture<Reply> readSmall(
+            int slot, KvQuery query, boolean allowReplica, ReplyLimit limit, Duration time) {
         Bytes encoded =
-                hasLargeRequests() ? QueryCodec.encodeSmall(query) : QueryCodec.encode(query);
+                hasLargeRequests()
+                        ? QueryCodec.encodeSmall(query, limit)
+                        : QueryCodec.encode(query);
         return encoded.length() > Limits.COMMAND_BYTES_MAX
                 ? CompletableFuture.completedFuture(tooLarge(encoded))
-                : read(slot, encoded, allowReplica, FORWARDED_READ);
+                : read(slot, encoded, allowReplica, time);
     }
 
-    /// @param forwarded time for one attempt on another node
+    /// The core sends a read to the next leader when it is elected, so `time` only covers lost
+    /// messages and slow reads.
     private CompletableFuture<Reply> read(
-            int slot, Bytes query, boolean allowReplica, Duration forwarded) {
+            int slot, Bytes query, boolean allowReplica, Duration time) {
         VShardId vshard = KeySlot.vshardOfSlot(slot);
         ClusterView view = cluster.view();
         if (allowReplica && replicates(view, vshard)) {
-            return ask(slot, query, readOnly, Reach.HERE, deadline);
+            return ask(slot, query, readOnly, Reach.HERE, time);
         }
         if (allowReplica && isReplica) {
             // a replica of one master may lack some of its groups
-            return askLeader(slot, query, Reach.FORWARD, forwarded);
+            return ask(slot, query, reads, Reach.FORWARD, time);
         }
         Reply redirection = redirection(slot, view);
         return redirection == null
-                ? askLeader(slot, query, reach(view, vshard), forwarded)
+                ? ask(slot, query, reads, reach(view, vshard), readTime(view, vshard, time))
                 : CompletableFuture.completedFuture(redirection);
+    }
+
+    /// No message to this node itself can be lost, so a retry would only repeat the work.
+    private Duration readTime(ClusterView view, VShardId vshard, Duration time) {
+        ClusterView.Group group = view.groupOf(vshard);
+        return group != null && view.self().equals(group.leader()) && leaders.areComplete(view)
+                ? longerThan(time)
+                : time;
     }
 
     /// Whether all nodes run queries over many vShards.
@@ -358,7 +412,14 @@ public final class ShardRoute {
         return GivingUp.on(
                 counted,
                 counted.handle((keys, failure) ->
-                        failure == null ? keys.toReply() : readFailed(failure.getMessage())));
+                        failure == null ? keys.toReply() : countFailed(failure)));
+    }
+
+    private Reply countFailed(Throwable failure) {
+        return KeyTransactions.causeOf(failure) instanceof RejectedException rejected
+                        && rejected.outcome().code() == Outcome.Code.TIMEOUT
+                ? timedOut(rejected.outcome())
+                : readFailed(failure.getMessage());
     }
 
     /// Asks a query that the leader answers later ([dev.quorate.api.NotYet]).
@@ -391,12 +452,6 @@ public final class ShardRoute {
         }
     }
 
-    private CompletableFuture<Reply> askLeader(
-            int slot, Bytes query, Reach reach, Duration forwarded) {
-        boolean isShort = reach == Reach.FORWARD && deadline.compareTo(forwarded) > 0;
-        return ask(slot, query, reads, reach, isShort ? forwarded : deadline);
-    }
-
     private CompletableFuture<Reply> ask(
             int slot, Bytes query, ReadLevel level, Reach reach, Duration time) {
         CompletableFuture<Outcome> asked =
@@ -427,14 +482,29 @@ public final class ShardRoute {
             case NO_LEADER, NO_SUCH_GROUP, STOPPING -> down(rejected);
             // a request that has waited for a lock names the holder
             case TIMEOUT ->
-                    rejected.retry() == Outcome.Retry.LATER
-                            ? tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence())
+                    rejected.retry() == Outcome.Retry.LATER || isServed(slot, rejected)
+                            ? timedOut(rejected)
                             : down(rejected);
             case OVERLOADED -> tryAgain(Reply.Unserved.Cause.UNAVAILABLE, rejected.sentence());
             case CHANGE_UNDER_WAY -> tryAgain(Reply.Unserved.Cause.PAUSED, rejected.sentence());
             case INVALID, REFUSED, EXPIRED, UNSUPPORTED, QUERY_FAILED ->
                     new Reply.Failure("ERR " + rejected.sentence());
         };
+    }
+
+    private boolean isServed(int slot, Outcome.Rejected timeout) {
+        ClusterView view = cluster.view();
+        return LiveLeaders.has(view, view.groupOf(KeySlot.vshardOfSlot(slot)))
+                && LinkOutages.quorumIn(timeout.sentence()).isEmpty();
+    }
+
+    private Reply timedOut(Outcome.Rejected timeout) {
+        return tryAgain(
+                leaders.areComplete(cluster.view())
+                                && LinkOutages.quorumIn(timeout.sentence()).isEmpty()
+                        ? Reply.Unserved.Cause.BUSY
+                        : Reply.Unserved.Cause.UNAVAILABLE,
+                timeout.sentence());
     }
 
     /// The reply of Redis, followed by the missing voters if the group has lost its quorum.

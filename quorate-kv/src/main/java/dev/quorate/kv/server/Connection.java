@@ -52,6 +52,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Limit of the estimated size of unsent answers, in bytes.
     private static final long WINDOW_BYTES = 16L << 20;
 
+    /// The requests behind the first one take at most this part of the memory of all clients.
+    private static final int SHARE_PART = 4;
+
     /// How long a client that has closed its side waits for one reply. It may be gone entirely, so
     /// its reads are then cancelled.
     private static final int DRAIN_SECONDS = 30;
@@ -71,6 +74,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ShardCommands commands;
     private final Completions completions = new Completions();
     private long pendingBytes;
+
+    /// The memory that was reserved for `pending` at first.
+    private long reservedBytes;
 
     /// Estimated size of the next answer: the largest recent one, with a slow decay.
     private long guessBytes;
@@ -115,9 +121,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         session.subscriber().onMessage(() -> completions.add(() -> {}));
     }
 
-    private LargeReservation newReservation() {
-        return new LargeReservation(
-                dispatcher.clients().largeMemory(), Objects.requireNonNull(context).executor());
+    private LargeReservation newReservation(ClientMemory pool) {
+        return new LargeReservation(pool, Objects.requireNonNull(context).executor());
     }
 
     @Override
@@ -262,6 +267,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && pendingBytes
                         < 2L * Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
                 && pending.size() < Math.max(1, WINDOW_BYTES / guessBytes)
+                && (pending.isEmpty()
+                        || reservedBytes - pending.getFirst().reservedBytes()
+                                < options.clientBytesMax() / SHARE_PART)
                 && context != null
                 && isWritable(context);
     }
@@ -299,11 +307,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         request.request(),
                         request.requestBytes(),
                         request.heldBytes());
+        slot.limit(request.limit());
         if (request.large() != null) {
             slot.large(request.large());
         }
         pending.add(slot);
         pendingBytes += request.requestBytes();
+        reservedBytes += slot.reservedBytes();
         switch (request.plan()) {
             case Plan.Answer(Reply reply) -> slot.answer(reply);
             case Plan.FinalAnswer(Reply reply) -> {
@@ -348,6 +358,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             while (ready() && out.readableBytes() < WRITE_BYTES) {
                 PendingAnswer slot = pending.remove();
                 pendingBytes -= slot.requestBytes();
+                reservedBytes -= slot.reservedBytes();
+                Objects.requireNonNull(intake).replied(slot.replyBytes());
                 heldBytes += slot.heldBytes();
                 if (slot.large() != null) {
                     large.add(slot.large());
@@ -409,7 +421,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             intake.end();
             session.subscriber().close();
             dispatcher.clients().pubSub().leave(session.subscriber());
-            session.transaction().end(memory);
+            session.transaction().end();
             stallWatch.end();
         }
     }

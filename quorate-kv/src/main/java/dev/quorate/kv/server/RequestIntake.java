@@ -4,6 +4,8 @@ import dev.quorate.kv.client.ClientMemory;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.LargeReservation;
+import dev.quorate.kv.client.TransactionMemory;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.resp.ProtocolException;
@@ -28,9 +30,19 @@ final class RequestIntake {
     /// Bytes of an incomplete request that are received without a reservation.
     private static final int UNRESERVED_BYTES = 64 * 1024;
 
+    /// Least room for a reply whose size is not known.
+    private static final int REPLY_BYTES_MIN = 4 << 10;
+
+    /// While no more than these parts of the pool are in use, a single or a pipelined command gets
+    /// room for its largest reply, so that it never runs twice.
+    private static final int SPARE_PART = 2;
+
+    private static final int PIPELINE_SPARE_PART = 8;
+
     private final CommandDispatcher dispatcher;
     private final ClientSession session;
     private final ClientMemory memory;
+    private final TransactionMemory.Account transactionMemory;
     private final Executor loop;
     private final Runnable wake;
     private final BooleanSupplier isIdle;
@@ -39,7 +51,10 @@ final class RequestIntake {
     private ByteBuf received = Unpooled.EMPTY_BUFFER;
     private long receivedBytes;
 
-    /// A parsed request that waits at the gate.
+    /// The size of the largest recent reply, with a slow decay.
+    private long recentReplyBytes;
+
+    /// A parsed request that waits at the gate, or for the memory of its transaction.
     private @Nullable List<Bytes> held;
 
     /// A parsed request that waits for memory.
@@ -61,13 +76,14 @@ final class RequestIntake {
     /// A parsed request.
     ///
     /// @param request its arguments
-    /// @param heldBytes memory reserved for its arguments and the largest possible answer
+    /// @param heldBytes memory reserved for its arguments and its answer
     /// @param large in place of that for a large request
     record Planned(
             Plan plan,
             List<Bytes> request,
             long requestBytes,
             long heldBytes,
+            ReplyLimit limit,
             @Nullable LargeReservation large) {}
 
     /// @param loop runs tasks on the connection's event loop
@@ -85,6 +101,7 @@ final class RequestIntake {
         this.memory = dispatcher.memory();
         this.loop = loop;
         this.wake = wake;
+        transactionMemory = dispatcher.clients().transactionMemory().open(() -> onLoop(wake));
         this.parser =
                 new RequestParser(
                         Limits.REQUEST_ARGUMENTS_MAX, dispatcher.options().requestBytesMax());
@@ -127,6 +144,7 @@ final class RequestIntake {
         next = null;
         memory.release(reservedBytes - ready.heldBytes());
         reservedBytes = 0;
+        var _ = reserveInTransaction(RequestSize.NONE);
         return ready;
     }
 
@@ -141,27 +159,27 @@ final class RequestIntake {
                     List.of(),
                     0,
                     0,
+                    ReplyLimit.NONE,
                     null);
         }
     }
 
     private @Nullable Planned planNext() throws ProtocolException, RequestTooLarge {
-        KvServerOptions options = dispatcher.options();
+
         List<Bytes> request = held == null ? parser.next(received) : held;
         while (request != null && request.isEmpty()) {
             session.transaction().refused(parser.takeSkippedName());
             request = parser.next(received);
         }
         if (request == null) {
-            if (new RequestSize(parser.takenBytes(), parser.announcedArguments()).isLarge()) {
-                reserveLarge(
-                        new RequestSize(options.requestBytesMax(), parser.announcedArguments()));
-            } else if (parser.takenBytes() + received.readableBytes() > UNRESERVED_BYTES
-                    && !parser.isSkipping()) {
-                reserve(
-                        (long) Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
-                                + options.smallValueBytesMax());
-            }
+            reserveForIncomplete();
+            return null;
+        }
+        RequestSize size = RequestSize.of(request);
+        if (session.transaction().keeps(request.getFirst())
+                && large == null
+                && !reserveInTransaction(size)) {
+            held = request;
             return null;
         }
         LoginGate.Verdict verdict = gate.check(request);
@@ -169,17 +187,71 @@ final class RequestIntake {
         if (held != null) {
             return null;
         }
-        RequestSize size = RequestSize.of(request);
         Plan plan =
                 verdict == LoginGate.Verdict.PASS
                         ? dispatcher.plan(session, request)
                         : gate.refusal(request);
         nextSize = size.plus(session.transaction().takeExecuted());
         if (nextSize.isLarge()) {
-            return new Planned(plan, request, size.bytes(), 0, largeReservation());
+            return new Planned(plan, request, size.bytes(), 0, ReplyLimit.NONE, largeReservation());
         }
-        long heldBytes = size.bytes() + plan.answerBytesMax(options.smallValueBytesMax());
-        return new Planned(plan, request, size.bytes(), heldBytes, null);
+        long neededBytes = plan.answerBytesMax(dispatcher.options().smallValueBytesMax());
+        long replyBytes = roomForReply(plan, neededBytes);
+        return new Planned(
+                plan,
+                request,
+                size.bytes(),
+                nextSize.bytes() + replyBytes,
+                ReplyLimit.of(replyBytes, neededBytes),
+                null);
+    }
+
+    /// Chooses the room for a reply of up to `neededBytes`, by the recent replies of the
+    /// connection. It is `neededBytes` if that much memory is spare, and is then reserved here.
+    private long roomForReply(Plan plan, long neededBytes) {
+        long expectedBytes = Math.max(REPLY_BYTES_MIN, recentReplyBytes + recentReplyBytes / 2);
+        long missingBytes = nextSize.bytes() + neededBytes - reservedBytes;
+        if (neededBytes <= expectedBytes
+                || missingBytes <= 0
+                || !(plan instanceof Plan.OnShard || plan instanceof Plan.Split)
+                || !dispatcher.route().hasReplyLimits()) {
+            return neededBytes;
+        }
+        if (memory.reserveSpare(
+                missingBytes, isIdle.getAsBoolean() ? SPARE_PART : PIPELINE_SPARE_PART)) {
+            reservedBytes += missingBytes;
+            return neededBytes;
+        }
+        return expectedBytes;
+    }
+
+    /// Records the size of a reply.
+    void replied(long bytes) {
+        recentReplyBytes = Math.max(bytes, recentReplyBytes - recentReplyBytes / 64);
+    }
+
+    /// A transaction takes no memory from the other pools for this: it would hold that while it
+    /// waits for its own.
+    private void reserveForIncomplete() {
+        KvServerOptions options = dispatcher.options();
+        long bytes = (long) parser.takenBytes() + received.readableBytes();
+        if (session.transaction().isOpen()) {
+            var _ =
+                    reserveInTransaction(
+                            parser.isSkipping()
+                                    ? RequestSize.NONE
+                                    : new RequestSize(bytes, parser.announcedArguments()));
+        } else if (new RequestSize(parser.takenBytes(), parser.announcedArguments()).isLarge()) {
+            reserveLarge(new RequestSize(options.requestBytesMax(), parser.announcedArguments()));
+        } else if (bytes > UNRESERVED_BYTES && !parser.isSkipping()) {
+            reserve(
+                    (long) Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
+                            + options.smallValueBytesMax());
+        }
+    }
+
+    private boolean reserveInTransaction(RequestSize further) {
+        return transactionMemory.resize(session.transaction().memoryBytes(further));
     }
 
     private LargeReservation largeReservation() {
@@ -205,25 +277,32 @@ final class RequestIntake {
 
     /// Raises `reservedBytes` to at least `bytes`, now or later.
     private boolean reserve(long bytes) {
-        long missing = bytes - reservedBytes;
-        if (missing > 0) {
-            reserving = !memory.reserve(missing, () -> reservedLater(missing));
-            reservedBytes += reserving ? 0 : missing;
+        if (bytes > reservedBytes && reservedBytes > 0) {
+            reserving = true;
+            memory.exchange(reservedBytes, bytes, () -> reservedLater(bytes));
+            reservedBytes = 0;
+        } else if (bytes > reservedBytes) {
+            reserving = !memory.reserve(bytes, () -> reservedLater(bytes));
+            reservedBytes = reserving ? 0 : bytes;
         }
         return !reserving;
     }
 
     private void reservedLater(long bytes) {
+        onLoop(() -> {
+            if (ended) {
+                memory.release(bytes);
+                return;
+            }
+            reserving = false;
+            reservedBytes += bytes;
+            wake.run();
+        });
+    }
+
+    private void onLoop(Runnable task) {
         try {
-            loop.execute(() -> {
-                if (ended) {
-                    memory.release(bytes);
-                    return;
-                }
-                reserving = false;
-                reservedBytes += bytes;
-                wake.run();
-            });
+            loop.execute(task);
         } catch (RejectedExecutionException _) {
             // the server is closed, so reservations do not matter any more
         }
@@ -241,11 +320,16 @@ final class RequestIntake {
 
     /// Whether a request waits for memory or at the gate; nothing should be read meanwhile.
     boolean isReserving() {
-        return reserving || gate.isWaiting() || waitsForLarge();
+        return reserving || gate.isWaiting() || waitsForLarge() || transactionMemory.isWaiting();
+    }
+
+    /// The connection's share of the memory for transactions.
+    TransactionMemory.Account transactionMemory() {
+        return transactionMemory;
     }
 
     /// Whether a large request waits for earlier ones, or for its memory.
-    boolean waitsForLarge() {
+    private boolean waitsForLarge() {
         return large != null && (isBehindOthers ? !isIdle.getAsBoolean() : !large.isGranted());
     }
 
@@ -272,6 +356,7 @@ final class RequestIntake {
             memory.release(reservedBytes);
             reservedBytes = 0;
             releaseLarge();
+            var _ = transactionMemory.resize(0);
         }
     }
 }

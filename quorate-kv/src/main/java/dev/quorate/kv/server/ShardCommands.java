@@ -1,5 +1,6 @@
 package dev.quorate.kv.server;
 
+import dev.quorate.kv.client.ClientMemory;
 import dev.quorate.kv.client.LargeReservation;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
@@ -7,6 +8,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Backpressure;
 import dev.quorate.kv.pubsub.Destination;
@@ -24,6 +26,7 @@ import dev.quorate.node.WriteTimes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -61,7 +64,7 @@ final class ShardCommands {
     private final CommandDispatcher dispatcher;
     private final ShardRoute route;
     private final Executor loop;
-    private final Supplier<LargeReservation> reservations;
+    private final Function<ClientMemory, LargeReservation> reservations;
     private final Backpressure backpressure;
     private final ShardOrder<Part> order = new ShardOrder<>(this::send);
     private boolean isRetryPlanned;
@@ -74,12 +77,24 @@ final class ShardCommands {
 
     /// @param loop runs a task on the event loop, and [#start] after it
     ShardCommands(
-            CommandDispatcher dispatcher, Executor loop, Supplier<LargeReservation> reservations) {
+            CommandDispatcher dispatcher,
+            Executor loop,
+            Function<ClientMemory, LargeReservation> reservations) {
         this.reservations = reservations;
         this.dispatcher = dispatcher;
         this.route = dispatcher.route();
         this.loop = loop;
         backpressure = dispatcher.clients().pubSub().backpressure();
+    }
+
+    /// The memory that a command has for its reply.
+    private enum Room {
+        /// What was reserved with the request.
+        FIRST,
+        /// Enough for a reply that has exceeded its [ReplyLimit].
+        MEASURED,
+        /// That of a large request or reply.
+        LARGE
     }
 
     /// A whole request, or a part of one.
@@ -96,8 +111,19 @@ final class ShardCommands {
 
         private boolean wasRefused;
 
-        /// Size of a reply or request that was found too large; otherwise 0.
-        private long largeBytes;
+        private Room room;
+
+        /// Whether it was sent with a [ReplyLimit]: its own, or that of its batch.
+        private boolean wasLimited;
+
+        /// Memory that it must reserve before it is sent again; otherwise 0.
+        private long missingBytes;
+
+        /// Time for its next read or transaction; it grows while the cluster is busy.
+        private Duration time = dispatcher.options().deadline();
+
+        /// Age of the request when it was first sent; negative before.
+        private long sentAtNanos = -1;
 
         private Plan.OnShard plan;
         private final PendingAnswer request;
@@ -117,6 +143,8 @@ final class ShardCommands {
             this.allowReplica = allowReplica;
             this.answers = answers;
             this.number = number;
+            wasLimited = !request.limit().isNone();
+            room = request.large() == null ? Room.FIRST : Room.LARGE;
             isWrite =
                     plan instanceof Plan.Across
                             ? !StepKeys.isReadOnly(plan.step())
@@ -152,20 +180,36 @@ final class ShardCommands {
         }
 
         /// Whether it is sent alone, with memory of its own.
-        private boolean isLarge() {
-            return largeBytes > 0 || request.large() != null;
+        private boolean isAlone() {
+            return room != Room.FIRST;
         }
 
-        /// Whether the command had no effect, and runs again as a large one.
-        private boolean becomesLarge(Reply reply) {
-            if (reply instanceof Reply.TooLarge(long bytes)
-                    && !isLarge()
-                    && route.hasLargeRequests()
-                    && (answers == null || !answers.isDivided())) {
-                largeBytes = bytes;
-                return true;
+        /// Whether the command had no effect, and runs again with more memory.
+        private boolean needsMoreRoom(Reply reply) {
+            if (!(reply instanceof Reply.TooLarge(long bytes))
+                    || room == Room.LARGE
+                    || !route.hasLargeRequests()
+                    || (answers != null && answers.isDivided())) {
+                return false;
             }
-            return false;
+            long smallBytesMax = plan.answerBytesMax(dispatcher.options().smallValueBytesMax());
+            if (room == Room.FIRST && wasLimited && bytes <= smallBytesMax) {
+                room = Room.MEASURED;
+                // the value may grow meanwhile
+                missingBytes = Math.min(2 * bytes, smallBytesMax);
+                request.limit(ReplyLimit.of(missingBytes, smallBytesMax));
+            } else {
+                room = Room.LARGE;
+                missingBytes = new RequestSize(bytes, 1).memoryBytes();
+            }
+            return true;
+        }
+
+        private void refused(Reply.Unserved refusal) {
+            wasRefused = true;
+            if (Reply.Unserved.Cause.BUSY.explains(refusal)) {
+                time = route.longerThan(time);
+            }
         }
 
         private OrderedRequest.Waiting waiting() {
@@ -230,6 +274,16 @@ final class ShardCommands {
         @Override
         public boolean givesUp(Reply.Unserved refusal, long refusedNanos) {
             long limitNanos = dispatcher.retryNanos(refusal);
+            if (Reply.Unserved.Cause.BUSY.explains(refusal)) {
+                // a large transaction has had a minute, and must not hold its locks for another one
+                limitNanos /= room == Room.LARGE ? 2 : 1;
+                boolean isOverdue =
+                        sentAtNanos >= 0 && request.ageNanos() - sentAtNanos >= limitNanos;
+                if (isOverdue) {
+                    settle(refusal);
+                }
+                return isOverdue;
+            }
             // in one lane, each command would otherwise wait again for a group that is down
             boolean isKnown =
                     isOrdered
@@ -261,10 +315,15 @@ final class ShardCommands {
         private CompletableFuture<Reply> execute(Runnable published) {
             return switch (plan) {
                 case Plan.Write(int slot, var write) ->
-                        route.write(slot, write, request, published);
+                        route.write(slot, write, request.limit(), request, published);
                 case Plan.Across(SlotRequest across) ->
-                        route.transact(List.of(across), List::getFirst, published);
-                case Plan.Read(int slot, var query) -> route.readSmall(slot, query, allowReplica);
+                        route.transact(
+                                List.of(across.within(request.limit())),
+                                time,
+                                List::getFirst,
+                                published);
+                case Plan.Read(int slot, var query) ->
+                        route.readSmall(slot, query, allowReplica, request.limit(), time);
             };
         }
 
@@ -354,14 +413,14 @@ final class ShardCommands {
             refuse(first, revoked);
             return 1;
         }
-        if (first.isLarge()) {
-            sendLarge(first);
+        if (first.isAlone()) {
+            sendAlone(first);
             return 1;
         }
         List<Part> small = new ArrayList<>(most - 1);
         while (small.size() < most - 1 && all.hasNext()) {
             Part next = all.next();
-            if (next.isLarge() || next.authorize() != null) {
+            if (next.isAlone() || next.authorize() != null) {
                 break;
             }
             small.add(next);
@@ -382,8 +441,9 @@ final class ShardCommands {
         });
     }
 
-    /// Sends a large command when all earlier ones are answered, and its memory is reserved.
-    private void sendLarge(Part part) {
+    /// Sends a command with memory of its own when all earlier ones are answered, and that is
+    /// reserved.
+    private void sendAlone(Part part) {
         Request request = new Request();
         request.parts.add(part);
         Runnable send =
@@ -396,18 +456,28 @@ final class ShardCommands {
                     await(
                             request,
                             () ->
-                                    route.executeLarge(
-                                            part.plan, part.allowReplica, request::published),
+                                    part.room == Room.MEASURED
+                                            ? part.execute(request::published)
+                                            : route.executeLarge(
+                                                    part.plan,
+                                                    part.allowReplica,
+                                                    request::published),
                             List::of);
                 };
-        if (part.request.large() != null) {
+        if (part.missingBytes == 0) {
             send.run();
             return;
         }
         part.request.whenFirst(() -> {
-            LargeReservation memory = reservations.get();
+            LargeReservation memory =
+                    reservations.apply(
+                            part.room == Room.LARGE
+                                    ? dispatcher.clients().largeMemory()
+                                    : dispatcher.clients().retryMemory());
+            long bytes = part.missingBytes;
+            part.missingBytes = 0;
             part.request.large(memory);
-            if (memory.reserve(new RequestSize(part.largeBytes, 1).memoryBytes(), send)) {
+            if (memory.reserve(bytes, send)) {
                 send.run();
             }
         });
@@ -465,12 +535,12 @@ final class ShardCommands {
                 break;
             }
             request.parts.add(next);
-            requests.add(one);
+            requests.add(one.within(next.request.limit()));
             slots += one.slots().size() + (next.hasScript ? SCRIPT_SLOTS : 0);
         }
         await(
                 request,
-                () -> route.transact(requests, Reply.Sequence::new, request::published),
+                () -> route.transact(requests, first.time, Reply.Sequence::new, request::published),
                 whole ->
                         whole instanceof Reply.Sequence(List<Reply> replies)
                                 ? replies
@@ -491,10 +561,22 @@ final class ShardCommands {
         if (parts.size() < 2) {
             return 0;
         }
+        ReplyLimit limit =
+                parts.stream()
+                        .map(part -> part.request.limit())
+                        .reduce(ReplyLimit.NONE, ReplyLimit::min);
+
+        parts.forEach(part -> part.wasLimited |= !limit.isNone());
         Consumer<WriteTimes> measured = times -> parts.forEach(part -> part.request.accept(times));
         await(
                 request,
-                () -> route.write(first.plan.slot(), batch.entry(), measured, request::published),
+                () ->
+                        route.write(
+                                first.plan.slot(),
+                                batch.entry(),
+                                limit,
+                                measured,
+                                request::published),
                 batch::replies);
         return parts.size();
     }
@@ -514,6 +596,7 @@ final class ShardCommands {
                         : backpressure.admit(messageBytes).thenCompose(_ -> send.get());
         for (Part part : request.parts) {
             part.request.underWay(sent, !part.isWrite);
+            part.sentAtNanos = part.sentAtNanos < 0 ? part.request.ageNanos() : part.sentAtNanos;
         }
         var _ =
                 sent.whenComplete((reply, failure) -> {
@@ -569,7 +652,7 @@ final class ShardCommands {
         List<Part> parts = request.parts;
         Reply.Unserved refusal = refusalIn(reply);
         if (refusal != null) {
-            parts.forEach(part -> part.wasRefused = true);
+            parts.forEach(part -> part.refused(refusal));
             // a shared transaction does not show whose group has refused it
             if (request.isTransaction && parts.size() > 1 && parts.getFirst().isOrdered) {
                 order.done(parts, 0);
@@ -580,7 +663,7 @@ final class ShardCommands {
             int replied = 0;
             for (Reply own : split.apply(reply)) {
                 Part part = parts.get(replied);
-                if (part.becomesLarge(own)) {
+                if (part.needsMoreRoom(own)) {
                     break;
                 }
                 Reply counted =

@@ -1,6 +1,6 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.ClientMemory;
+import dev.quorate.kv.client.ClientRegistry;
 import dev.quorate.kv.handler.CommandDispatcher;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -9,22 +9,22 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Disconnects clients that neither read their answers nor complete their request, while other
-/// clients wait for the memory that this occupies. Owned by the connection's event loop.
+/// Disconnects clients that neither read their answers nor complete their request or transaction,
+/// while other clients wait for the memory that this occupies. Owned by the connection's event
+/// loop.
 final class StallWatch {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
 
     private final Channel channel;
-    private final ClientMemory memory;
-    private final ClientMemory largeMemory;
+    private final ClientRegistry clients;
     private final RequestIntake intake;
     private final Future<?> checks;
     private long seen;
+    private boolean wasWaiting;
 
     StallWatch(Channel channel, CommandDispatcher dispatcher, RequestIntake intake) {
         this.channel = channel;
-        this.memory = dispatcher.memory();
-        this.largeMemory = dispatcher.clients().largeMemory();
+        this.clients = dispatcher.clients();
         this.intake = intake;
         long millis = dispatcher.options().stall().toMillis();
         checks =
@@ -36,11 +36,16 @@ final class StallWatch {
         ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
         long unsentBytes = out == null ? 0 : out.totalPendingWriteBytes() - out.currentProgress();
         long progress = intake.receivedBytes() - unsentBytes;
-        // only while the client, not this node, causes the delay
-        boolean receives =
-                channel.config().isAutoRead() || (intake.isReserving() && !intake.waitsForLarge());
-        boolean waitsForClient = unsentBytes > 0 || (intake.holdsUnfinished() && receives);
-        if (waitsForClient && progress == seen && (memory.isShort() || largeMemory.isShort())) {
+        // a long WATCH holds the memory of a request while it waits for that of transactions
+        boolean receives = channel.config().isAutoRead() || intake.transactionMemory().isWaiting();
+        boolean holdsMemory = unsentBytes > 0 || (intake.holdsUnfinished() && receives);
+        boolean holdsBackOthers =
+                (holdsMemory && clients.isShortOfMemory())
+                        || (!intake.isReserving() && intake.transactionMemory().holdsBackOthers());
+        // a connection that waited for memory at the last check could make no progress
+        boolean isStalled = holdsBackOthers && progress == seen && !wasWaiting;
+        wasWaiting = unsentBytes == 0 && intake.isReserving() && !holdsMemory;
+        if (isStalled) {
             LOG.warn(
                     "closing the connection of {}: it neither reads nor sends, and other clients"
                             + " wait for memory",

@@ -15,6 +15,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
@@ -304,6 +305,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
             }
         }
         keys.follow(new Semantics(WriteCodec.semanticsOf(command.command())));
+        keys.work().limitReply(WriteCodec.limitOf(command.command()));
         return writes.apply(write, command.stampMicros());
     }
 
@@ -348,7 +350,8 @@ public final class KvStateMachine implements TransactionalStateMachine {
             keys.follow(Semantics.LATEST);
             keys.work().begin(isScript ? Work.STEPS_MAX : Long.MAX_VALUE);
             reply = queries.answer(decoded, logMicros, context.nowMicros());
-            if (QueryCodec.isSmall(query) && !Reply.isSmall(reply, isScript)) {
+            ReplyLimit room = QueryCodec.limitOf(query);
+            if (room != null && !room.admits(reply, isScript)) {
                 reply = new Reply.TooLarge(Reply.sizeBytes(reply));
             }
         } catch (LimitExceeded limit) {

@@ -4,6 +4,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Work;
@@ -16,7 +17,8 @@ public final class StepExecutor {
     /// Executes one request. At a limit it changes nothing.
     ///
     /// @param isLarge whether the node has reserved memory for a large request and reply
-    public static Reply execute(Keyspace keys, Step step, long micros, boolean isLarge) {
+    public static Reply execute(
+            Keyspace keys, Step step, long micros, boolean isLarge, ReplyLimit room) {
         boolean isScript = step instanceof Step.Ask(KvQuery.RunScript _);
         if (isLarge) {
             keys.work().beginLarge();
@@ -26,13 +28,14 @@ public final class StepExecutor {
                             step instanceof Step.Change || isScript
                                     ? Work.STEPS_MAX
                                     : Long.MAX_VALUE);
+            keys.work().limitReply(room);
         }
         try {
             return switch (step) {
                 case Step.Change(KvWrite write) -> new Writes(keys).apply(write, micros);
                 case Step.Ask(KvQuery query) -> {
                     Reply reply = new KvQueries(keys).answer(query, micros, micros);
-                    yield isLarge || Reply.isSmall(reply, isScript)
+                    yield isLarge || room.admits(reply, isScript)
                             ? reply
                             : new Reply.TooLarge(Reply.sizeBytes(reply));
                 }

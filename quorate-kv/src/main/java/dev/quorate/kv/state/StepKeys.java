@@ -183,7 +183,9 @@ public final class StepKeys {
         return switch (query) {
             case KvQuery.Size _ -> SlotSet.ALL;
             case KvQuery.LastMessage(int slot) -> named(slot);
-            case KvQuery.Count count -> whole(count.vshards());
+            // only statistics estimate the expiring keys, and they wait for no lock
+            case KvQuery.Count count ->
+                    count.withExpiring() ? SlotSet.NONE : whole(count.vshards());
             case KvQuery.Page page -> whole(page.vshards());
             case KvQuery.Random random -> whole(random.vshards());
             case KvQuery.Call(DataCall call) -> named(call.slot());

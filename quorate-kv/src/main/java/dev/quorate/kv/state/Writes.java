@@ -94,7 +94,9 @@ final class Writes {
     private Reply reserved(KvWrite write, Reply reply) {
         if (keys.semantics().hasLargeValues()
                 && !keys.work().isLarge()
-                && !Reply.isSmall(reply, !NamedScripts.callsOf(write).isEmpty())) {
+                && !keys.work()
+                        .replyLimit()
+                        .admits(reply, !NamedScripts.callsOf(write).isEmpty())) {
             throw LimitExceeded.ofLargeReply(Reply.sizeBytes(reply));
         }
         return reply;

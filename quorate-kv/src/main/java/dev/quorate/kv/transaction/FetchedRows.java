@@ -1,10 +1,13 @@
 package dev.quorate.kv.transaction;
 
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transfer.RowQuery;
 import dev.quorate.kv.transfer.RowReplies;
@@ -41,6 +44,16 @@ final class FetchedRows implements RowSource {
 
     private static final int VALUES_BYTES = 2 << 20;
 
+    /// What a request with a [ReplyLimit] may fetch: so many times the limit, and at least this
+    /// size.
+    private static final int LIMIT_FACTOR = 8;
+
+    private static final int LIMITED_BYTES_MIN = 256 << 10;
+
+    /// Size of the replies for keys beyond which undeclared ones come without their values. Those
+    /// are then fetched through the cache, which is bounded.
+    private static final long EAGER_BYTES = 16 << 20;
+
     private final SlotAccess access;
     private final Map<Bytes, RowReplies.Header> headers = new HashMap<>();
     private final Map<Bytes, Bytes> longStrings = new HashMap<>();
@@ -58,6 +71,12 @@ final class FetchedRows implements RowSource {
 
     private boolean allowsLarge;
 
+    /// Size of the fetched keys with their replies, which are kept until the run ends.
+    private long keyBytes;
+
+    /// Size of the elements and long strings that the present request may still fetch.
+    private long leftBytes = Long.MAX_VALUE;
+
     FetchedRows(SlotAccess access) {
         this.access = access;
     }
@@ -65,6 +84,28 @@ final class FetchedRows implements RowSource {
     /// Sets whether the present request has memory for strings that are not small.
     void allowLarge(boolean allows) {
         allowsLarge = allows;
+    }
+
+    /// Ends the present request before it has collected a reply far above this limit.
+    void limit(ReplyLimit limit) {
+        leftBytes =
+                limit.isNone()
+                        ? Long.MAX_VALUE
+                        : Math.max(LIMITED_BYTES_MIN, (long) LIMIT_FACTOR * limit.bytes());
+    }
+
+    /// Fetches keys that a script or pattern names.
+    ///
+    /// @throws LimitExceeded if the heap is too small for the keys of the run
+    void fetchUndeclared(List<Bytes> keys) {
+        try {
+            // a key is cached here and by the run
+            new RequestSize(keyBytes, 2L * (headers.size() + keys.size())).requireMemory();
+        } catch (RefusedException tooMany) {
+            throw new LimitExceeded(String.valueOf(tooMany.getMessage()));
+        }
+        int share = KeyRead.share(keyBytes > EAGER_BYTES ? Integer.MAX_VALUE : keys.size());
+        fetch(keys.stream().map(key -> KeyRead.of(key, share, List.of())).toList());
     }
 
     boolean has(Bytes key) {
@@ -107,6 +148,7 @@ final class FetchedRows implements RowSource {
         BytesReader in = new BytesReader(reply);
         RowReplies.Header header = RowReplies.Header.read(in);
         headers.put(query.key(), header);
+        keyBytes += (long) query.key().length() + reply.length();
         if (header.missingBytes() > 0
                 && header.missingBytes() <= Limits.SMALL_VALUE_BYTES_MAX
                 && query.bytesMax() > 0) {
@@ -157,13 +199,21 @@ final class FetchedRows implements RowSource {
             List<Bytes> found = span.rowsAndValues();
             for (int i = 0; i < found.size(); i += 2) {
                 elements.put(ROWS.withSuffix(found.get(i)), found.get(i + 1));
-                cachedBytes += (long) ROW_BYTES + found.get(i).length() + found.get(i + 1).length();
+                cached((long) ROW_BYTES + found.get(i).length() + found.get(i + 1).length());
             }
             elements.cover(from, ROWS.withSuffix(span.to()));
         }
     }
 
+    private void cached(long bytes) {
+        cachedBytes += bytes;
+        leftBytes -= bytes;
+    }
+
     private void makeRoom() {
+        if (leftBytes < 0) {
+            throw LimitExceeded.ofWideRequest();
+        }
         if (cachedBytes > CACHE_BYTES) {
             collections.values().forEach(FetchedElements::evict);
             longStrings.clear();
@@ -221,7 +271,7 @@ final class FetchedRows implements RowSource {
         }
         List<KeyRead> reads = new ArrayList<>(List.of(first));
         int bytes = header(key).missingBytes();
-        while (!expected.isEmpty() && bytes < VALUES_BYTES) {
+        while (!expected.isEmpty() && bytes < Math.min(VALUES_BYTES, leftBytes)) {
             Bytes next = expected.removeFirst();
             reads.add(KeyRead.of(next, Integer.MAX_VALUE, List.of()));
             bytes += next.length() + header(next).missingBytes();
@@ -232,7 +282,7 @@ final class FetchedRows implements RowSource {
 
     private void addString(RowQuery.Key query, Bytes reply) {
         longStrings.put(query.key(), RowReplies.Header.read(new BytesReader(reply)).row());
-        cachedBytes += reply.length();
+        cached(reply.length());
     }
 
     @Override

@@ -42,6 +42,10 @@ public final class KeyTransactions {
     /// Size of the replies after which a job ends.
     private static final int REPLY_BYTES = 256 << 10;
 
+    /// Fetches of undeclared keys after which a job ends, so that a pipeline of ordinary scripts
+    /// does not come to lock all groups.
+    private static final int JOB_FETCHES = 16;
+
     private final TransactionRunner runner;
     private final Scheduler scheduler;
     private final Duration deadline;
@@ -64,8 +68,8 @@ public final class KeyTransactions {
         this.scheduler = scheduler;
         this.deadline = deadline;
         this.scripts = scripts;
-        reads = new PipelineMerger(all -> runAsOne(all, () -> {}), scheduler);
-        writes = new PipelineMerger(all -> runAsOne(all, () -> {}), scheduler);
+        reads = new PipelineMerger(all -> runAsOne(all, deadline, () -> {}), scheduler);
+        writes = new PipelineMerger(all -> runAsOne(all, deadline, () -> {}), scheduler);
     }
 
     /// Executes consecutive requests of a connection, in order.
@@ -74,10 +78,11 @@ public final class KeyTransactions {
     ///   slot
     /// @return the replies to the first requests, at least one; the others were not executed. Fails
     ///   as [TransactionRunner#run]
-    public CompletableFuture<List<Reply>> run(List<SlotRequest> requests, Runnable published) {
-        return PipelineMerger.accepts(requests, scripts)
+    public CompletableFuture<List<Reply>> run(
+            List<SlotRequest> requests, Duration time, Runnable published) {
+        return time.equals(deadline) && PipelineMerger.accepts(requests, scripts)
                 ? (isRead(requests) ? reads : writes).run(requests)
-                : runAsOne(requests, published);
+                : runAsOne(requests, time, published);
     }
 
     private static boolean isRead(List<SlotRequest> requests) {
@@ -85,9 +90,9 @@ public final class KeyTransactions {
     }
 
     private CompletableFuture<List<Reply>> runAsOne(
-            List<SlotRequest> requests, Runnable published) {
+            List<SlotRequest> requests, Duration time, Runnable published) {
         boolean isRead = isRead(requests);
-        var first = start(requests, isRead ? Mode.READ : Mode.SHARED, /* isLarge= */ false);
+        var first = start(requests, isRead ? Mode.READ : Mode.SHARED, /* isLarge= */ false, time);
         CompletableFuture<List<Reply>> replies = GivingUp.on(first, new CompletableFuture<>());
         var _ =
                 first.whenComplete((results, failure) -> {
@@ -111,14 +116,14 @@ public final class KeyTransactions {
     public CompletableFuture<List<Reply>> runLarge(SlotRequest request, Runnable published) {
         List<SlotRequest> requests = List.of(request);
         Mode mode = StepKeys.isReadOnly(request.step()) ? Mode.READ : Mode.ALONE;
-        var run = start(requests, mode, /* isLarge= */ true);
+        var run = start(requests, mode, /* isLarge= */ true, STAGED);
         return GivingUp.on(run, run.thenApply(results -> repliesOf(requests, results, published)));
     }
 
     private void runAlone(
             SlotRequest request, CompletableFuture<List<Reply>> replies, Runnable published) {
         var _ =
-                start(List.of(request), Mode.ALONE, /* isLarge= */ false)
+                start(List.of(request), Mode.ALONE, /* isLarge= */ false, STAGED)
                         .whenComplete((results, failure) -> {
                             if (failure == null) {
                                 replies.complete(repliesOf(List.of(request), results, published));
@@ -163,8 +168,7 @@ public final class KeyTransactions {
     }
 
     private CompletableFuture<List<StoreWorkspace.Result>> start(
-            List<SlotRequest> requests, Mode mode, boolean isLarge) {
-        Duration time = mode == Mode.ALONE || isLarge ? STAGED : deadline;
+            List<SlotRequest> requests, Mode mode, boolean isLarge, Duration time) {
         Retries retries = new Retries(requests, isLarge, scheduler.nanos() + time.toNanos());
         retries.run(mode, SlotSet.NONE, time);
         return retries.results;
@@ -289,6 +293,7 @@ public final class KeyTransactions {
         SlotAccess access = workspace.access();
         List<StoreWorkspace.Result> results = new ArrayList<>(requests.size());
         long bytes = 0;
+        int fetches = 0;
         for (SlotRequest request : requests) {
             // the log time of an idle group is old; a read uses the clock only for TTL and the like
             long micros =
@@ -301,9 +306,11 @@ public final class KeyTransactions {
                 break;
             }
             results.add(result);
+            fetches += workspace.undeclaredFetches();
             bytes += Reply.sizeBytes(result.reply());
             // later requests must not overtake one that runs again
             if (bytes > REPLY_BYTES
+                    || fetches >= JOB_FETCHES
                     || workspace.isFull()
                     || result.reply() instanceof Reply.TooLarge) {
                 break;

@@ -60,7 +60,8 @@ public final class ScriptReach {
         }
     }
 
-    private static @Nullable Bytes scriptOf(Step step) {
+    /// The digest or text of the script that a command runs; null for other commands.
+    static @Nullable Bytes scriptOf(Step step) {
         return switch (step) {
             case Step.Change(KvWrite.RunScript(ScriptCall call)) -> nameOf(call);
             case Step.Ask(KvQuery.RunScript(ScriptCall call)) -> nameOf(call);

@@ -1,6 +1,7 @@
 package dev.quorate.kv.transaction;
 
 import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.types.SlotSet;
 
@@ -8,7 +9,17 @@ import dev.quorate.types.SlotSet;
 ///
 /// @param slot its group decides
 /// @param slots those of the keys that it names, and `slot`
-public record SlotRequest(int slot, SlotSet slots, Step step) {
+public record SlotRequest(int slot, SlotSet slots, Step step, ReplyLimit limit) {
+    /// A request with memory for any small reply.
+    public SlotRequest(int slot, SlotSet slots, Step step) {
+        this(slot, slots, step, ReplyLimit.NONE);
+    }
+
+    /// The same request with another limit.
+    public SlotRequest within(ReplyLimit other) {
+        return new SlotRequest(slot, slots, step, other);
+    }
+
     /// Finds the slots of a step.
     public static SlotRequest of(int slot, Step step) {
         return new SlotRequest(

@@ -3,6 +3,7 @@ package dev.quorate.kv.transaction;
 import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.engine.ScratchEngine;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
@@ -38,6 +39,10 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     /// Stamps that each slot has for one microsecond.
     private static final int STAMPS = 64;
 
+    /// A request that fetches undeclared keys more often runs again as a large one. It then has
+    /// time for many more, and no other client waits for the end of its run.
+    private static final int SMALL_FETCHES_MAX = 32;
+
     private static final int FETCHED_TOGETHER = 8_192;
 
     private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
@@ -66,6 +71,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     private @Nullable StagedElements staging;
     private boolean usedOtherSlots;
     private boolean needsStaging;
+    private int undeclaredFetches;
 
     /// Keys expire up to this time, even if their groups have not reached it.
     private long expiresUntilMicros;
@@ -132,7 +138,17 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         stored.allowLarge(isLarge);
         usedOtherSlots = false;
         needsStaging = false;
-        Reply reply = StepExecutor.execute(keys, request.step(), micros, isLarge);
+        undeclaredFetches = 0;
+        Reply reply;
+        try {
+            stored.limit(
+                    request.limit().isNone() || hasScript(request.step())
+                            ? ReplyLimit.NONE
+                            : request.limit());
+            reply = StepExecutor.execute(keys, request.step(), micros, isLarge, request.limit());
+        } finally {
+            stored.limit(ReplyLimit.NONE);
+        }
         if (firstExpiryMicros != Cell.NEVER && firstExpiryMicros < access.nextMicros()) {
             throw new ExpiredMeanwhile(stored.slots());
         }
@@ -152,6 +168,16 @@ final class StoreWorkspace implements Workspace, HeldKeys {
             }
         }
         return needsStaging ? null : new Result(reply, usedOtherSlots, hasPublished);
+    }
+
+    private static boolean hasScript(Step request) {
+        return StepKeys.commandsOf(request).stream()
+                .anyMatch(step -> ScriptReach.scriptOf(step) != null);
+    }
+
+    /// How often the last request has fetched keys that it does not name.
+    int undeclaredFetches() {
+        return undeclaredFetches;
     }
 
     /// Whether the present job has written so much that its further requests should wait.
@@ -227,12 +253,14 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     public void use(List<Bytes> used) {
         SlotSet slots = StepKeys.slotsOf(used);
         usedOtherSlots |= !named.containsAll(slots);
-        stored.fetch(
-                used.stream()
-                        .filter(key -> !stored.has(key))
-                        .distinct()
-                        .map(key -> KeyRead.of(key, KeyRead.share(used.size()), List.of()))
-                        .toList());
+        List<Bytes> missing = used.stream().filter(key -> !stored.has(key)).distinct().toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        if (++undeclaredFetches > SMALL_FETCHES_MAX && !keys.work().isLarge()) {
+            throw LimitExceeded.ofWideRequest();
+        }
+        stored.fetchUndeclared(missing);
     }
 
     @Override

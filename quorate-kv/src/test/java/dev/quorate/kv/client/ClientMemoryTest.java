@@ -40,4 +40,18 @@ class ClientMemoryTest {
         memory.release(500);
         assertThat(granted).containsExactly("b", "c");
     }
+
+    @Test
+    void twoGrowingReservationsDoNotDeadlock() {
+        reserve(50, "a");
+        reserve(50, "b");
+        reserve(60, "c");
+
+        memory.exchange(50, 70, () -> granted.add("a"));
+        memory.exchange(50, 70, () -> granted.add("b"));
+        memory.release(70);
+
+        assertThat(granted).containsExactly("b", "a");
+        assertThat(memory.usedBytes()).isEqualTo(70);
+    }
 }

@@ -152,8 +152,8 @@ class CodecTest {
             try {
                 KvQuery query = QueryCodec.decode(mutant);
                 assertThat(
-                                QueryCodec.isSmall(mutant)
-                                        ? QueryCodec.encodeSmall(query)
+                                QueryCodec.limitOf(mutant) instanceof ReplyLimit limit
+                                        ? QueryCodec.encodeSmall(query, limit)
                                         : QueryCodec.encode(query))
                         .as("seed %s", seed)
                         .isEqualTo(mutant);

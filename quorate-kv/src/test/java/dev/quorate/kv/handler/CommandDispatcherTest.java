@@ -160,11 +160,7 @@ class CommandDispatcherTest {
             {rejected(Code.NOT_LEADER, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.NO_LEADER, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.TIMEOUT, false), "-TRYAGAIN why", null},
-            {
-                new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "why"),
-                "-CLUSTERDOWN Hash slot not served",
-                null
-            },
+            {new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "why"), "-TRYAGAIN why", null},
             {rejected(Code.STOPPING, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.NO_SUCH_GROUP, false), "-CLUSTERDOWN Hash slot not served", null},
             {rejected(Code.OVERLOADED, false), "-TRYAGAIN why", null},
@@ -183,6 +179,10 @@ class CommandDispatcherTest {
                 assertThat(caller.call("GET a")).isEqualTo(test[2] == null ? test[1] : test[2]);
             }
             assertThat(immediate.counters().unknown()).isEqualTo(1);
+
+            cluster.leader(FakeCluster.groupOf(SLOT_OF_A), null);
+            cluster.outcome(new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "why"));
+            assertThat(caller.call("GET a")).isEqualTo("-CLUSTERDOWN Hash slot not served");
         }
     }
 

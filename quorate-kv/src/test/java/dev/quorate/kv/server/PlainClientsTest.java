@@ -50,7 +50,30 @@ class PlainClientsTest {
         await().until(() -> cluster.submitted() > 1);
         cluster.outcome(null);
         assertThat(client.read()).isEqualTo("(nil)");
-        assertThat(cluster.lastReadDeadline()).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aSlowReadGetsMoreTimeWhileItsLeaderIsAlive() throws IOException {
+        for (int group = 1; group <= 4; group++) {
+            cluster.leader(new GroupId(group), FakeCluster.OTHER);
+        }
+        client.call("GET a");
+        assertThat(cluster.lastReadDeadline()).isEqualTo(Duration.ofSeconds(5));
+
+        cluster.outcome(
+                new Outcome.Rejected(Outcome.Code.TIMEOUT, Outcome.Retry.NOW, null, "late"));
+        client.send("GET a");
+        await().until(() -> cluster.lastReadDeadline().equals(Duration.ofSeconds(65)));
+        cluster.outcome(null);
+        assertThat(client.read()).isEqualTo("(nil)");
+    }
+
+    @Test
+    void infoRepeatsItsCountsIfNoGroupReplies() throws IOException {
+        client.call("SET a 1");
+        assertThat(client.call("INFO keyspace")).contains("db0:keys=1");
+        cluster.hold();
+        assertThat(client.call("INFO keyspace")).contains("db0:keys=1");
     }
 
     @Test

@@ -115,4 +115,25 @@ class SlowClientsTest {
             await().until(() -> server.counters().heldBytes() == 0);
         }
     }
+
+    @Test
+    void anAbandonedTransactionEndsWhenAnotherOneWaitsForItsMemory() throws IOException {
+        try (KvServer server = start(Duration.ofMillis(200))) {
+            Client idle = connect(server);
+            Client caller = connect(server);
+            queue(idle, 22);
+            queue(caller, 19);
+
+            assertThat(caller.call("EXEC")).startsWith("[+OK, +OK");
+            await().until(() -> server.counters().connections() == 1);
+            await().until(() -> server.counters().heldBytes() == 0);
+        }
+    }
+
+    private static void queue(Client client, int values) throws IOException {
+        client.call("MULTI");
+        for (int i = 0; i < values; i++) {
+            assertThat(client.call("SET a " + "x".repeat(VALUE_BYTES))).isEqualTo("+QUEUED");
+        }
+    }
 }

@@ -114,7 +114,7 @@ class RefusedCommandsTest {
                                         1 << 20,
                                         Bytes.EMPTY)));
 
-        assertThat(reply).isInstanceOf(Reply.Failure.class);
+        assertThat(reply).isInstanceOf(Reply.TooLarge.class);
         assertThat(read(test, size)).isEqualTo(new Reply.Int(1));
     }
 

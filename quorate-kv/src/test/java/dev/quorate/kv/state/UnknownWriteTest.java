@@ -10,6 +10,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Writes of a newer version.
 class UnknownWriteTest {
-    private static final Bytes NEWER_FORMAT = Bytes.wrap(new byte[] {3, 1, 0});
+    private static final Bytes NEWER_FORMAT = Bytes.wrap(new byte[] {4, 1, 0});
     private static final Bytes NEWER_OPCODE = Bytes.wrap(new byte[] {1, 127, 0});
 
     @Test
@@ -118,5 +119,18 @@ class UnknownWriteTest {
 
         assertThat(new TestMachine().read(new KvQuery.Call(push)))
                 .isInstanceOf(Reply.Failure.class);
+    }
+
+    @Test
+    void aWriteWithAReplyLimitNeedsVersion5() {
+        KvWrite write = new KvWrite.GetAndDelete(Bytes.utf8("k"));
+        ReplyLimit limit = new ReplyLimit(4_096);
+        Bytes encoded = WriteCodec.encode(write, ClusterVersion.V5, limit);
+
+        assertThat(encoded.toByteArray()).containsExactly(3, 5, 0, 0, 16, 0, 6, 0, 0, 0, 1, 'k');
+        assertThat(DataRequests.versionOf(encoded)).isEqualTo(ClusterVersion.V5);
+        assertThat(WriteCodec.decode(encoded)).isEqualTo(write);
+        assertThat(DataRequests.versionOf(WriteCodec.encode(write, ClusterVersion.V4, limit)))
+                .isEqualTo(WriteCodec.UNKNOWN);
     }
 }

@@ -345,4 +345,32 @@ class KeyTransactionsTest {
         assertThat(last("BRPOP a b 0.05", "BRPOP a b 0.05", "BRPOP a b 0.05")).isEqualTo("(none)");
         assertThat(cluster.submitted() - cluster.takeRuns().size()).isLessThanOrEqualTo(4);
     }
+
+    @Test
+    void aScriptCreatesThousandsOfCollectionsOnAClusterPortFromVersion5On() throws IOException {
+        Client aware = running.connect(ListenerRole.CLUSTER);
+        String script =
+                "for i = 1, 2000 do redis.call('zadd', '{t}' .. i, 1, i) end return"
+                        + " redis.call('incr', '{t}')";
+
+        cluster.version(ClusterVersion.V4);
+        assertThat(aware.callWith("EVAL", script, "1", "{t}")).contains("1024 collections");
+        cluster.version(ClusterVersion.V5);
+        assertThat(aware.callWith("EVAL", script, "1", "{t}")).isEqualTo(":1");
+        assertThat(last("ZRANGE {t}1 0 -1") + last("ZRANGE {t}2000 0 -1")).isEqualTo("[1][2000]");
+    }
+
+    @Test
+    void aScriptWithManyUndeclaredKeysRunsAgainAloneAndTakesEffectOnce() throws IOException {
+        client.callWith("EVAL", "for i = 1, 100 do pcall(redis.call, 'incr', 'k' .. i) end", "0");
+
+        assertThat(cluster.takeRuns()).hasSize(2);
+        assertThat(
+                        client.callWith(
+                                "EVAL_RO",
+                                "local n = 0 for i = 1, 100 do n = n + redis.call('get', 'k' .. i)"
+                                        + " end return n",
+                                "0"))
+                .isEqualTo(":100");
+    }
 }

@@ -34,6 +34,10 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
     private static final int READ_MILLIS = 250;
     private static final int LONG_READ_MILLIS = 3_000;
     private static final Duration DEADLINE_MAX = Duration.ofHours(1);
+
+    /// A round of reads without locks may take this part of the deadline, and at least a second.
+    private static final int OBSERVE_PART = 5;
+
     private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
 
     private final RequestGateway gateway;
@@ -89,11 +93,13 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
         } else if (request.mode() == TransactionJob.Mode.READ
                 && view.version() >= ClusterVersion.V4
                 && !owners.isEmpty()) {
+            Duration observeTime =
+                    Collections.max(List.of(OBSERVE_TIMEOUT, deadline.dividedBy(OBSERVE_PART)));
             ObservedRun first =
                     new ObservedRun(
                             gateway,
                             vshard -> owners.get(vshard.value()),
-                            Collections.min(List.of(deadline, OBSERVE_TIMEOUT)));
+                            Collections.min(List.of(deadline, observeTime)));
             gateway.scheduler()
                     .spawn(() -> {
                         if (first.run(job)) {

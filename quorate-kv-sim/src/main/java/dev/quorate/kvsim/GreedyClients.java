@@ -66,6 +66,15 @@ final class GreedyClients extends PlainPortStore {
     void run() {
         ClusterRest rest = new ClusterRest(this);
 
+        cluster.await(
+                "links",
+                ClusterRest.LIMIT,
+                () ->
+                        nodes().stream()
+                                        .allMatch(node ->
+                                                node.equals(NODE) || cluster.hasLink(NODE, node))
+                                ? ""
+                                : "one is down");
         counter = remoteKey("counter");
         PlainClient reader = connect(NODE);
         PlainClient writer = connect(NODE);

@@ -2,6 +2,7 @@ package dev.quorate.kv.handler;
 
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.node.Scheduler;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,13 +38,22 @@ final class KeyStatistics {
                 EXACT_NANOS,
                 () -> {
                     if (!result.isDone()) {
-                        var _ =
-                                keyspace.sizesBesideLocks()
-                                        .thenAccept(reply -> counted(reply, result));
+                        countBesideLocks(result);
                         scheduler.after(FRESH_NANOS - EXACT_NANOS, () -> result.complete(last));
                     }
                 });
         return result.whenComplete((_, _) -> exact.cancel(false));
+    }
+
+    private void countBesideLocks(CompletableFuture<DatabaseSizes> result) {
+        var _ =
+                keyspace.sizesBesideLocks()
+                        .thenAccept(reply -> {
+                            counted(reply, result);
+                            if (!result.isDone() && ShardRoute.isTemporary(reply)) {
+                                scheduler.after(EXACT_NANOS, () -> countBesideLocks(result));
+                            }
+                        });
     }
 
     private void counted(Reply reply, CompletableFuture<DatabaseSizes> result) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -152,8 +153,10 @@ class CodecTest {
             try {
                 KvQuery query = QueryCodec.decode(mutant);
                 assertThat(
-                                QueryCodec.limitOf(mutant) instanceof ReplyLimit limit
-                                        ? QueryCodec.encodeSmall(query, limit)
+                                QueryCodec.limitOf(mutant) != null
+                                        ? QueryCodec.encodeSmall(
+                                                query,
+                                                Objects.requireNonNull(QueryCodec.limitOf(mutant)))
                                         : QueryCodec.encode(query))
                         .as("seed %s", seed)
                         .isEqualTo(mutant);

@@ -71,7 +71,7 @@ class LimitRollbackTest {
                         "can write at most"),
                 script(
                         "for i = 1, 1025 do redis.call('sadd', '@' .. i, 1) end",
-                        "a request or reply of"),
+                        "1024 collections"),
                 transaction("get @big ; ".repeat(17) + "del @big", "or reply of"),
                 transaction("get @big ; ".repeat(34) + "del @big", "reply exceeds"),
                 transaction("mget" + " @big".repeat(34), "reply exceeds"),

@@ -96,7 +96,7 @@ class RollingUpgradeIT {
             fleet.run(1, "check").expect(0);
         }
         print("node 3 has returned to the released build; " + load.describe());
-        assertThat(upgrade(fleet, "finalize")).contains("nothing to finalize");
+        assertThat(upgrade(fleet, "finalize")).contains("cannot be finalized while [n3]");
         restart(fleet, load, 3);
         awaitStatus(fleet, "each can return to its previous build");
     }

@@ -179,6 +179,30 @@ public interface StateMachine extends AutoCloseable {
         return null;
     }
 
+    /// Like [#scan()], by the rules of a cluster version that all replicas support.
+    ///
+    /// @hidden
+    default @Nullable StateScan scan(int clusterVersion) {
+        return scan();
+    }
+
+    /// Identifies the encoding of the rows of a scan. From cluster version 5 on, only replicas with
+    /// the same value are compared.
+    ///
+    /// @hidden
+    default long stateFormat() {
+        return 0;
+    }
+
+    /// Identifies the encoding of a command's result; must be 0 for commands from before cluster
+    /// version 5. If results differ between replicas with different values, their states are
+    /// compared instead.
+    ///
+    /// @hidden
+    default long resultFormat(Bytes command) {
+        return 0;
+    }
+
     /// The digest by which the replicas' results of a command are compared. Called for each
     /// command. Override it if equal results can have different bytes.
     default long digestOf(Bytes command, Bytes result) {

@@ -54,14 +54,22 @@ public final class CheckCodec {
     private static void writeFinding(Finding finding, BytesWriter out) {
         switch (finding) {
             case Spans(long appliedIndex, List<ResultSpan> spans) -> {
-                out.u8(0).i64(appliedIndex).i32(spans.size());
+                boolean hasFormats = spans.stream().anyMatch(span -> span.format() != 0);
+                out.u8(hasFormats ? 4 : 0).i64(appliedIndex).i32(spans.size());
                 for (ResultSpan span : spans) {
                     out.i64(span.firstIndex()).i64(span.lastIndex()).i64(span.lastMicros());
                     writeDigests(span.digests(), out);
+                    if (hasFormats) {
+                        out.i64(span.format());
+                    }
                 }
             }
-            case Scanned(Digests digests, boolean hasData) ->
-                    writeDigests(digests, out.u8(1).u8(hasData ? 1 : 0));
+            case Scanned(Digests digests, boolean hasData, long format) -> {
+                writeDigests(digests, out.u8(format == 0 ? 1 : 5).u8(hasData ? 1 : 0));
+                if (format != 0) {
+                    out.i64(format);
+                }
+            }
             case Unable(String reason) -> out.u8(2).text(reason);
             case Stage stage -> out.u8(3).choice(STAGES, stage);
         }
@@ -89,18 +97,23 @@ public final class CheckCodec {
     }
 
     private static Finding finding(BytesReader in) {
-        return switch (in.below(4)) {
-            case 0 ->
+        int kind = in.below(6);
+        return switch (kind) {
+            case 0, 4 ->
                     new Spans(
                             in.i64(),
                             list(
                                     in,
                                     () ->
                                             new ResultSpan(
-                                                    in.i64(), in.i64(), in.i64(), digests(in))));
-            case 1 -> {
+                                                    in.i64(),
+                                                    in.i64(),
+                                                    in.i64(),
+                                                    digests(in),
+                                                    kind == 4 ? in.i64() : 0)));
+            case 1, 5 -> {
                 boolean hasData = in.below(2) == 1;
-                yield new Scanned(digests(in), hasData);
+                yield new Scanned(digests(in), hasData, kind == 5 ? in.i64() : 0);
             }
             case 2 -> new Unable(in.text());
             default -> in.choice(STAGES);

@@ -19,7 +19,9 @@ public sealed interface CheckEntry {
     int FORMAT = 3;
 
     /// Each replica opens a view of its state here, for a digest.
-    record Compare() implements CheckEntry {}
+    ///
+    /// @param clusterVersion whose rules the digest follows: 4 or 5
+    record Compare(int clusterVersion) implements CheckEntry {}
 
     /// Only the source applies this entry. Every other replica stops before it, and continues from
     /// a snapshot: so all later states derive from the source's.
@@ -55,7 +57,7 @@ public sealed interface CheckEntry {
     default Bytes encode() {
         BytesWriter out = new BytesWriter().u8(FORMAT);
         return switch (this) {
-            case Compare() -> out.u8(0).finish();
+            case Compare(int version) -> out.u8(version < ClusterVersion.V5 ? 0 : 2).finish();
             case Replace(long repair, Member source) ->
                     out.u8(1)
                             .i64(repair)
@@ -71,9 +73,10 @@ public sealed interface CheckEntry {
     static CheckEntry decode(Bytes payload) {
         BytesReader in = new BytesReader(payload);
         in.u8();
+        int kind = in.below(3);
         CheckEntry entry =
-                in.below(2) == 0
-                        ? new Compare()
+                kind != 1
+                        ? new Compare(kind == 0 ? ClusterVersion.V4 : ClusterVersion.V5)
                         : new Replace(
                                 in.i64(),
                                 new Member(new NodeId(in.i64()), new ReplicaId(in.i64())));

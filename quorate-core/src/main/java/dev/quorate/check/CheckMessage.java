@@ -28,7 +28,13 @@ public sealed interface CheckMessage {
     /// The digest of the state.
     ///
     /// @param hasData false if the state machine offers no scan of its rows
-    record Scanned(Digests digests, boolean hasData) implements Finding {}
+    /// @param format differs between programs whose rows cannot be compared
+    record Scanned(Digests digests, boolean hasData, long format) implements Finding {
+        /// The digest of a machine that has only one format.
+        public Scanned(Digests digests, boolean hasData) {
+            this(digests, hasData, 0);
+        }
+    }
 
     /// The replica cannot do what was asked.
     record Unable(String reason) implements Finding {}

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// Compares and repairs the replicas of one group, during one term in which this node leads it, and
 /// records the findings in group 0. A new leader needs nothing but those records.
 public final class GroupChecker {
+    /// Shortest pause before a scan that replaces a comparison of results.
+    private static final long DOUBT_PAUSE_NANOS = 5_000_000_000L;
+
+    /// That pause is also this many times as long as the last scan.
+    private static final int DOUBT_PAUSE_FACTOR = 20;
+
     private final LedGroup group;
     private final CheckSchedule schedule;
     private final CheckProposals proposals;
@@ -18,6 +24,8 @@ public final class GroupChecker {
     private @Nullable StateComparison states;
     private @Nullable RepairSteps steps;
     private long backgroundNanos;
+    private long scanBeganNanos;
+    private long doubtDueNanos;
 
     /// Starts nothing before [#advance].
     public GroupChecker(LedGroup group, CheckSchedule schedule) {
@@ -26,6 +34,7 @@ public final class GroupChecker {
         proposals = new CheckProposals(group);
         results = new ResultComparison(group, schedule.resultsNanos());
         backgroundNanos = schedule.firstNanos();
+        doubtDueNanos = group.now().nanos();
     }
 
     /// Whether [#advance] must be called again soon.
@@ -82,6 +91,11 @@ public final class GroupChecker {
         if (group.table().request(group.id()) > 0) {
             return true;
         }
+        if (results.doubtMicros() > 0
+                && group.now().nanos() - doubtDueNanos >= 0
+                && results.doubtMicros() > record().last().stampMicros()) {
+            return true;
+        }
         if (schedule.statesNanos() == 0
                 || group.now().nanos() - backgroundNanos < 0
                 || group.nodes().size() == 1) {
@@ -92,6 +106,7 @@ public final class GroupChecker {
     }
 
     private StateComparison comparison(@Nullable Repair verified) {
+        scanBeganNanos = group.now().nanos();
         // a wrong wall clock must not cause one scan after the other
         backgroundNanos = group.now().nanos() + schedule.statesNanos();
         long request = group.table().request(group.id());
@@ -139,6 +154,9 @@ public final class GroupChecker {
         if (ended == null) {
             return;
         }
+        long now = group.now().nanos();
+        doubtDueNanos =
+                now + Math.max(DOUBT_PAUSE_NANOS, DOUBT_PAUSE_FACTOR * (now - scanBeganNanos));
         CheckTable table = group.table();
         Repair verified = running.verified();
         CheckRecord next =

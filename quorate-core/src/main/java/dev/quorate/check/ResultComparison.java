@@ -29,11 +29,18 @@ final class ResultComparison {
     private @Nullable ReplicaPoll poll;
     private long comparedIndex;
     private long dueNanos;
+    private long doubtMicros;
 
     ResultComparison(LedGroup group, long everyNanos) {
         this.group = group;
         this.everyNanos = everyNanos;
         dueNanos = group.now().nanos();
+    }
+
+    /// Log time of the last results that differed between programs with different formats; 0 for
+    /// none.
+    long doubtMicros() {
+        return doubtMicros;
     }
 
     boolean isRunning() {
@@ -69,7 +76,7 @@ final class ResultComparison {
     }
 
     private List<Found> compare(SortedMap<NodeId, Finding> findings) {
-        Map<Bounds, SortedMap<NodeId, Digests>> comparable = new LinkedHashMap<>();
+        Map<Bounds, SortedMap<NodeId, ResultSpan>> comparable = new LinkedHashMap<>();
         TreeSet<Long> applied = new TreeSet<>();
         findings.forEach((node, finding) -> {
             if (finding instanceof Spans(long appliedIndex, List<ResultSpan> spans)) {
@@ -77,9 +84,7 @@ final class ResultComparison {
                 for (ResultSpan span : spans) {
                     Bounds bounds =
                             new Bounds(span.firstIndex(), span.lastIndex(), span.lastMicros());
-                    comparable
-                            .computeIfAbsent(bounds, _ -> new TreeMap<>())
-                            .put(node, span.digests());
+                    comparable.computeIfAbsent(bounds, _ -> new TreeMap<>()).put(node, span);
                 }
             }
         });
@@ -90,11 +95,28 @@ final class ResultComparison {
         List<Found> found = new ArrayList<>();
         comparable.forEach((bounds, replicas) -> {
             // nearly always equal, and this runs on the reactor
-            Digests first = replicas.firstEntry().getValue();
-            if (!replicas.values().stream().allMatch(first::equals)) {
-                found.add(new Found(bounds.lastMicros(), Mismatch.between(replicas)));
+            Digests first = replicas.firstEntry().getValue().digests();
+            if (!replicas.values().stream().allMatch(span -> span.digests().equals(first))) {
+                compareByFormat(bounds.lastMicros(), replicas, found);
             }
         });
         return found;
+    }
+
+    private void compareByFormat(
+            long micros, SortedMap<NodeId, ResultSpan> replicas, List<Found> found) {
+        Map<Long, SortedMap<NodeId, Digests>> byFormat = new TreeMap<>();
+        replicas.forEach((node, span) ->
+                byFormat.computeIfAbsent(span.format(), _ -> new TreeMap<>())
+                        .put(node, span.digests()));
+        if (byFormat.size() > 1) {
+            doubtMicros = Math.max(doubtMicros, micros);
+        }
+        for (SortedMap<NodeId, Digests> alike : byFormat.values()) {
+            List<Mismatch> mismatches = Mismatch.between(alike);
+            if (!mismatches.isEmpty()) {
+                found.add(new Found(micros, mismatches));
+            }
+        }
     }
 }

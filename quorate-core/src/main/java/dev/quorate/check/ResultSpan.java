@@ -4,4 +4,11 @@ package dev.quorate.check;
 /// if they have the same bounds.
 ///
 /// @param lastMicros log time of the last entry
-public record ResultSpan(long firstIndex, long lastIndex, long lastMicros, Digests digests) {}
+/// @param format differs between programs that encode these results differently
+public record ResultSpan(
+        long firstIndex, long lastIndex, long lastMicros, Digests digests, long format) {
+    /// A span of a machine that has only one format.
+    public ResultSpan(long firstIndex, long lastIndex, long lastMicros, Digests digests) {
+        this(firstIndex, lastIndex, lastMicros, digests, 0);
+    }
+}

@@ -6,8 +6,11 @@ import dev.quorate.check.CheckMessage.Finding;
 import dev.quorate.check.CheckMessage.Response;
 import dev.quorate.check.CheckMessage.Scanned;
 import dev.quorate.check.CheckMessage.Stage;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,7 +63,10 @@ final class StateComparison {
     /// @return null until the comparison has ended
     @Nullable Ended advance() {
         if (poll == null) {
-            proposals.append(new CheckEntry.Compare(), this::appended);
+            proposals.append(
+                    new CheckEntry.Compare(
+                            Math.min(group.table().view().version(), ClusterVersion.V5)),
+                    this::appended);
         } else if (ended == null && poll.advance()) {
             if (poll.findings().containsValue(Stage.MISSED) && attempts < ATTEMPTS_MAX) {
                 poll = null;
@@ -84,11 +90,18 @@ final class StateComparison {
         boolean hasData =
                 findings.values().stream()
                         .anyMatch(one -> one instanceof Scanned state && state.hasData());
+        long format = commonFormat(findings);
         findings.forEach((node, finding) -> {
             if (!(finding instanceof Scanned state)) {
                 skipped.add(new Coverage.Skipped(node, ReplicaPoll.reason(finding)));
             } else if (state.hasData() != hasData) {
                 skipped.add(new Coverage.Skipped(node, "its state machine offers no scan"));
+            } else if (state.format() != format) {
+                skipped.add(
+                        new Coverage.Skipped(
+                                node,
+                                "its program stores the state in another format; check again after"
+                                        + " the rollout"));
             } else {
                 digests.put(node, state.digests());
             }
@@ -100,5 +113,18 @@ final class StateComparison {
         return new Ended(
                 new Coverage(index, stampMicros, hasData, List.copyOf(digests.keySet()), skipped),
                 found);
+    }
+
+    /// The format that most replicas have.
+    private static long commonFormat(SortedMap<NodeId, Finding> findings) {
+        List<Long> formats = new ArrayList<>();
+        for (Finding finding : findings.values()) {
+            if (finding instanceof Scanned state && state.hasData()) {
+                formats.add(state.format());
+            }
+        }
+        return formats.stream()
+                .max(Comparator.comparingInt(one -> Collections.frequency(formats, one)))
+                .orElse(0L);
     }
 }

@@ -44,9 +44,10 @@ final class ReplicaDigests implements SessionedMachine.Observer {
         if (CheckEntry.in(entry) != null) {
             results.endSpan();
         }
-        if (entry.index() == lastCompareIndex) {
+        if (entry.index() == lastCompareIndex
+                && CheckEntry.in(entry) instanceof CheckEntry.Compare(int version)) {
             dropState();
-            state = new StateDigest(machine, code, entry.index(), entry.stampMicros());
+            state = new StateDigest(machine, code, entry.index(), entry.stampMicros(), version);
             opened.accept(state);
         }
     }

@@ -38,6 +38,7 @@ final class ResultDigest {
     private long firstIndex;
     private long lastIndex;
     private long lastMicros;
+    private long format;
 
     ResultDigest(StateMachine machine, UserCode code) {
         this.code = code;
@@ -104,6 +105,9 @@ final class ResultDigest {
     ///
     /// @param command null if the result is not the state machine's
     private long hash(@Nullable Bytes command, EntryResult result) {
+        if (command != null) {
+            format += machine.resultFormat(command);
+        }
         return switch (result) {
             case EntryResult.Value(Bytes value) ->
                     command == null ? Hash64.of(value) : machine.digestOf(command, value);
@@ -122,11 +126,12 @@ final class ResultDigest {
             }
             sum = new Digests.Sum();
             firstIndex = 0;
+            format = 0;
         }
     }
 
     private ResultSpan openSpan() {
-        return new ResultSpan(firstIndex, lastIndex, lastMicros, sum.digests());
+        return new ResultSpan(firstIndex, lastIndex, lastMicros, sum.digests(), format);
     }
 
     /// The spans that end after an index, including the open one.

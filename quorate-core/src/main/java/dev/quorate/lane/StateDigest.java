@@ -12,6 +12,7 @@ import dev.quorate.check.Digests;
 import dev.quorate.session.SessionKey;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.LockRows;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Objects;
@@ -25,15 +26,18 @@ final class StateDigest {
     private final UserCode code;
     private final Digests.Sum sum = new Digests.Sum();
     private @Nullable StateScan scan;
+    private long format;
     private Finding finding = Stage.WORKING;
 
     /// Opens a view of the machine, which has applied exactly the entries up to `index`.
-    StateDigest(StateMachine machine, UserCode code, long index, long stampMicros) {
+    StateDigest(
+            StateMachine machine, UserCode code, long index, long stampMicros, int clusterVersion) {
         this.index = index;
         this.code = code;
         try {
             machine.remembered().forEach(row -> addRemembered(row, stampMicros));
-            scan = machine.scan();
+            format = clusterVersion < ClusterVersion.V5 ? 0 : machine.stateFormat();
+            scan = machine.scan(clusterVersion);
             if (scan == null) {
                 finding = new Scanned(sum.digests(), /* hasData= */ false);
             }
@@ -86,7 +90,7 @@ final class StateDigest {
                         Hash64.of(Hash64.of(row.key()), row.value()));
             }
             if (page.isLast()) {
-                end(new Scanned(sum.digests(), /* hasData= */ true));
+                end(new Scanned(sum.digests(), /* hasData= */ true, format));
             }
             return page.readBytes();
         } catch (Throwable failure) {

@@ -7,14 +7,15 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a new version of an application's service may be used: once every node has
 /// announced it since its last start. The first use activates the version permanently, so a node
 /// that is down later delays nothing.
 ///
-/// Both facts are values in the registry. A node without an announcement has version 1 of every
-/// service.
+/// Both facts are values in the registry. Version 1 is the service itself, which [HostedServices]
+/// announces.
 public record ServiceVersions(MetadataView view) {
     private static final String ANNOUNCED = "hosted-version";
     private static final String ACTIVE = "active-version";
@@ -25,8 +26,18 @@ public record ServiceVersions(MetadataView view) {
         return value == null ? 1 : new BytesReader(value.content()).i32();
     }
 
-    /// The nodes that are not known to have a version of a service.
+    /// Whether a version has had its first use.
+    public boolean isUsed(String service, int version) {
+        return version == 1
+                ? view.registry().value(activeKey(service)) != null
+                : active(service) >= version;
+    }
+
+    /// The nodes for which the first use of a version must wait.
     public List<NodeId> lacking(String service, int version) {
+        if (version == 1) {
+            return new HostedServices(view).lacking(service);
+        }
         return view.topology().nodes().stream()
                 .filter(node -> node.state() != NodeState.DECOMMISSIONED)
                 .filter(node ->
@@ -48,7 +59,7 @@ public record ServiceVersions(MetadataView view) {
     /// The entry that activates a version; null if it is active, or must wait.
     public @Nullable MetadataEntry activation(String service, int version) {
         if (view.version() < ClusterVersion.V4
-                || active(service) >= version
+                || isUsed(service, version)
                 || !lacking(service, version).isEmpty()) {
             return null;
         }
@@ -66,18 +77,36 @@ public record ServiceVersions(MetadataView view) {
                 replacement(
                         key(service, boot.node()),
                         new BytesWriter().i64(boot.incarnation()).i32(version).finish()));
-        List<RegistryKey> present =
-                view.topology().nodes().stream().map(node -> key(service, node.id())).toList();
-        view.registry().valuesOf(ANNOUNCED, service).stream()
-                .filter(value -> !present.contains(value.key()))
-                .limit(16)
-                .forEach(value ->
-                        entries.add(new RegistryChange.Remove(value.key(), value.changedIndex())));
+        entries.addAll(removalsOfFormerNodes(ANNOUNCED, service));
         return new MetadataEntry.Batch(entries);
     }
 
+    /// Removes some values whose member is a node that has left.
+    List<MetadataEntry> removalsOfFormerNodes(String kind, String name) {
+        List<String> present =
+                view.topology().nodes().stream()
+                        .map(node -> Long.toString(node.id().value()))
+                        .toList();
+        return view.registry().valuesOf(kind, name).stream()
+                .filter(value -> !present.contains(value.key().member()))
+                .limit(16)
+                .map(ServiceVersions::removal)
+                .toList();
+    }
+
+    /// Removes the record of a service's first use, if there is one.
+    List<MetadataEntry> deactivation(String service) {
+        return Stream.ofNullable(view.registry().value(activeKey(service)))
+                .map(ServiceVersions::removal)
+                .toList();
+    }
+
+    private static MetadataEntry removal(RegistryValue value) {
+        return new RegistryChange.Remove(value.key(), value.changedIndex());
+    }
+
     /// Conditional, so that a late entry does not bring an older value back.
-    private MetadataEntry replacement(RegistryKey key, Bytes content) {
+    MetadataEntry replacement(RegistryKey key, Bytes content) {
         RegistryValue before = view.registry().value(key);
         return new RegistryChange.Put(
                 key,

@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.NodeId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the cluster switches to a newer version of its formats: only after every node
@@ -39,5 +41,15 @@ public final class Upgrade {
         return reachable > view.version()
                 ? new MetadataEntry.ClusterVersionBump(view.version(), reachable)
                 : null;
+    }
+
+    /// The nodes that support fewer versions than some other node.
+    public static List<NodeId> olderNodes(MetadataView view) {
+        List<NodeInfo> nodes =
+                view.topology().nodes().stream()
+                        .filter(node -> node.state() != NodeState.DECOMMISSIONED)
+                        .toList();
+        int newest = nodes.stream().mapToInt(node -> node.wire().max()).max().orElse(0);
+        return nodes.stream().filter(node -> node.wire().max() < newest).map(NodeInfo::id).toList();
     }
 }

@@ -28,6 +28,18 @@ public interface Codec<T extends @Nullable Object> {
         return Hash64.of(encoded);
     }
 
+    /// The digest by which replicas compare a state. It should leave out fields that are unused, so
+    /// that a program which adds one agrees with its predecessor.
+    default long digestOfContent(T value) {
+        return digest(encodeUnchecked(value));
+    }
+
+    /// Identifies the encoding of replies or states. Digests of programs with different values are
+    /// not compared with each other. By default, each version of the service has its own.
+    default long format(int serviceVersion) {
+        return serviceVersion - 1L;
+    }
+
     /// The newest version of the service that has changed this format; see [Since].
     default int version() {
         return 1;

@@ -353,6 +353,15 @@ final class HostedService {
 
     // ---- saved states ---------------------------------------------------------------------------
 
+    /// Whether no command has reached this state, so that a program without the service loses
+    /// nothing.
+    boolean isUnused() {
+        return version <= 1
+                && parked.isEmpty()
+                && commandsOf(history.recent().kept(0)).isEmpty()
+                && state.digest(null) == state.empty().digest(null);
+    }
+
     Bytes save() {
         BytesWriter out = new BytesWriter().bytes(state.save()).i64(history.recent().begins());
         List<Change> changes = history.recent().kept(0);

@@ -158,6 +158,18 @@ final class ServiceCopy {
                 .finish();
     }
 
+    /// Skips a record of a service that this program lacks. Even an unused service sends some.
+    ///
+    /// @return false if the record has data, which must not be skipped
+    static boolean skip(BytesReader in) {
+        in.text();
+        int kind = in.u8();
+        if (kind == CHANGES) {
+            in.bytes();
+        }
+        return kind == CHANGES;
+    }
+
     /// Stores a record of a piece, whose name of the service was read already.
     static void load(BytesReader in, HostedService service, StateMachine.Command entry) {
         String key = in.text();

@@ -12,6 +12,8 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -208,6 +210,38 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     @Override
     public StateScan scan() {
         return new ServiceScan(services.values());
+    }
+
+    @Override
+    public StateScan scan(int clusterVersion) {
+        return clusterVersion < ClusterVersion.V5
+                ? scan()
+                : ServiceScan.ofContent(services.values());
+    }
+
+    /// Changes when a program removes a field or a service, or makes a service movable.
+    @Override
+    public long stateFormat() {
+        long format = 0;
+        for (HostedService service : services.values()) {
+            TypedState<?, ?, ?, ?> state = service.state();
+            format += state.codecs().state().format(state.version());
+            if (!state.isMovable() && !service.isUnused()) {
+                format += Hash64.of(Bytes.utf8(state.name()));
+            }
+        }
+        return others.isEmpty() ? format : Hash64.of(format, others.size());
+    }
+
+    @Override
+    public long resultFormat(Bytes command) {
+        if (!ServiceRequest.isStrict(command)) {
+            return 0;
+        }
+        HostedService service = services.get(ServiceRequest.serviceOf(command));
+        return service == null
+                ? 0
+                : service.state().codecs().answer().format(service.state().version());
     }
 
     /// Leaves out the text of a refusal: that of an exception depends on the JVM.

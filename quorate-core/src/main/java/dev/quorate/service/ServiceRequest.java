@@ -42,6 +42,13 @@ public record ServiceRequest(String service, String key, Bytes payload) {
         return readVersion(new BytesReader(encoded));
     }
 
+    /// Whether these bytes are a command from cluster version 5 on.
+    static boolean isStrict(Bytes encoded) {
+        return encoded.length() > Integer.BYTES
+                && encoded.at(0) == VERSIONED_FORMAT
+                && DataVersion.isStrict(versionOf(encoded));
+    }
+
     /// Decodes what [#encode()] wrote.
     ///
     /// @throws MalformedBytes if it is not a request of a known format

@@ -37,8 +37,43 @@ final class ServiceScan implements StateScan {
         }
     }
 
+    /// The rows from cluster version 5 on, which an unused field or service does not change.
+    static StateScan ofContent(Collection<HostedService> services) {
+        List<Row> rows = new ArrayList<>();
+        for (HostedService service : services) {
+            TypedState<?, ?, ?, ?> state = service.state();
+            List<String> keys = new ArrayList<>(service.parked().keySet());
+            if (state.isMovable() && state.keys().size() <= KEYS_MAX) {
+                if (!service.isUnused()) {
+                    keys.addAll(state.keys());
+                }
+            } else {
+                long digest = state.digest(null);
+                if (digest != state.empty().digest(null)) {
+                    rows.add(row(null, Bytes.utf8(state.name()), digest));
+                }
+            }
+            for (String key : keys) {
+                rows.add(
+                        row(
+                                ServiceShards.of(key),
+                                nameOf(state, key),
+                                service.holderOf(key).digest(key)));
+            }
+        }
+        return StateScan.of(rows.iterator());
+    }
+
+    private static Row row(@Nullable VShardId vshard, Bytes name, long digest) {
+        return new Row(vshard, name, new BytesWriter().i64(digest).finish());
+    }
+
+    private static Bytes nameOf(TypedState<?, ?, ?, ?> state, String key) {
+        return new BytesWriter().text(state.name()).text(key).finish();
+    }
+
     private void add(TypedState<?, ?, ?, ?> state, String key, Bytes saved) {
-        Bytes name = new BytesWriter().text(state.name()).text(key).finish();
+        Bytes name = nameOf(state, key);
         states.add(new Encoded(ServiceShards.of(key), name, state.codecs().state(), saved));
     }
 
@@ -49,11 +84,7 @@ final class ServiceScan implements StateScan {
         while (bytes < bytesMax && !states.isEmpty()) {
             Encoded next = states.removeFirst();
             bytes += (long) next.name().length() + next.state().length();
-            rows.add(
-                    new Row(
-                            next.vshard(),
-                            next.name(),
-                            new BytesWriter().i64(next.codec().digest(next.state())).finish()));
+            rows.add(row(next.vshard(), next.name(), next.codec().digest(next.state())));
         }
         return new Page(rows, bytes, states.isEmpty());
     }

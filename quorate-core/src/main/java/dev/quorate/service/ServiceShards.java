@@ -123,11 +123,12 @@ final class ServiceShards {
             String name = in.text();
 
             HostedService service = services.get(name);
-            if (service == null) {
+            if (service != null) {
+                ServiceCopy.load(in, service, entry);
+            } else if (!ServiceCopy.skip(in)) {
                 throw new UnknownCommand(
                         "keys of service %s arrive, which this node does not host".formatted(name));
             }
-            ServiceCopy.load(in, service, entry);
         }
     }
 

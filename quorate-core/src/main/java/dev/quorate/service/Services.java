@@ -8,6 +8,7 @@ import dev.quorate.types.MalformedBytes;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The services that a node hosts. All of them share the groups of the cluster.
 ///
@@ -15,9 +16,8 @@ import java.util.TreeMap;
 /// Quorate.start(config, Services.of(LEDGER, QUEUE));
 /// ```
 ///
-/// Every node must host the same services. To add one, restart the nodes one by one with it; its
-/// commands are refused until the leader of their group hosts it, and a follower without it stops
-/// applying until it is restarted.
+/// Every node must host the same services. To add one, restart the nodes one by one with it: its
+/// requests wait until all nodes have it, and until its first command each node can be rolled back.
 public final class Services implements StateMachineFactory, ServiceHost {
     private final TreeMap<String, Service<?, ?, ?>> services = new TreeMap<>();
 
@@ -37,6 +37,11 @@ public final class Services implements StateMachineFactory, ServiceHost {
     @Override
     public Services services() {
         return this;
+    }
+
+    /// The service with a name; null if it is not hosted.
+    public @Nullable Service<?, ?, ?> named(String name) {
+        return services.get(name);
     }
 
     /// The names of those that have a [TransactionalState].

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /// The version of a service that has added a class, a component or an enum constant to its commands
 /// or queries. A request that uses the addition waits until every node has that version. A
-/// component is unused while it is null, 0, false or an empty `Optional`, as it is in older log
-/// entries.
+/// component is unused while it has the value that it gets from older log entries, which lack it:
+/// null, 0, false, or the default that the class puts in its place. That default must never change.
 ///
 /// ```java
 /// record Pay(long amount, @Since(2) long fee) implements Payment {}

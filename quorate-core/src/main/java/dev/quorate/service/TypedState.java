@@ -44,12 +44,16 @@ record TypedState<
                 : this;
     }
 
+    int version() {
+        return Math.max(codecs.command().version(), codecs.query().version());
+    }
+
     /// Stops the replica at data of a newer version, which it would misread.
     ///
     /// @param what has that version, for the message
     void requireVersion(int version, String what) {
         int needed = DataVersion.serviceVersion(version);
-        int own = Math.max(codecs.command().version(), codecs.query().version());
+        int own = version();
         if (needed > own) {
             throw new UnknownCommand(
                     "%s needs version %d of service %s, and this node has version %d"
@@ -155,6 +159,11 @@ record TypedState<
     /// The state of a key, or with null the whole state, whether or not it would load back equal.
     Bytes saveUnchecked(@Nullable String key) {
         return codecs.state().encodeUnchecked(key == null ? state.save() : movable().save(key));
+    }
+
+    /// The [Codec#digestOfContent] of a key, or with null of the whole state.
+    long digest(@Nullable String key) {
+        return codecs.state().digestOfContent(key == null ? state.save() : movable().save(key));
     }
 
     private S decode(Bytes saved) {

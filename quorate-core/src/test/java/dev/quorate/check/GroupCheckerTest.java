@@ -140,6 +140,42 @@ class GroupCheckerTest {
     }
 
     @Test
+    void resultsInAnotherFormatAreDecidedByTheStates() {
+        formatsDiffer();
+        assertThat(reported).isEmpty();
+        assertThat(log).hasSize(1);
+
+        data.put(N2, 6L);
+        formatsDiffer();
+        assertThat(reported)
+                .containsExactly("replicas of g1 differ: data of vShard 7 (n1 n3 | n2)");
+    }
+
+    private void formatsDiffer() {
+        applied++;
+        for (NodeId node : List.of(N1, N2)) {
+            spans.put(
+                    node,
+                    new ResultSpan(
+                            applied,
+                            applied,
+                            nanos / 1_000 + 1,
+                            digests(Aspect.RESULTS, node.value()),
+                            node.value()));
+        }
+        run(30);
+    }
+
+    @Test
+    void aStateInAnotherFormatIsSkipped() {
+        stuck.put(N1, new Scanned(digests(Aspect.DATA, 9), true, 1));
+        assertThat(check().verdict()).isEqualTo(Verdict.INCOMPLETE);
+
+        data.put(N2, 6L);
+        assertThat(check().verdict()).isEqualTo(Verdict.DIFFERENT);
+    }
+
+    @Test
     void aCleanCheckEndsOnlyMismatchesOfEarlierResults() {
         stuck.put(N3, Stage.WORKING);
         check();

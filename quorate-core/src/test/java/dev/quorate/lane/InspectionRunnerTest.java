@@ -156,7 +156,10 @@ class InspectionRunnerTest {
     }
 
     private static Entry compare(long index) {
-        return entry(index, Entry.Kind.SESSION_COMMAND, new CheckEntry.Compare().encode());
+        return entry(
+                index,
+                Entry.Kind.SESSION_COMMAND,
+                new CheckEntry.Compare(CheckEntry.VERSION).encode());
     }
 
     private static Entry entry(long index, Entry.Kind kind, Bytes payload) {

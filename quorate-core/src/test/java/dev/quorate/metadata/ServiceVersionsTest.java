@@ -4,6 +4,8 @@ import static dev.quorate.metadata.Samples.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,5 +63,54 @@ class ServiceVersionsTest {
         restart(3, 2);
         assertThat(versions().active("s")).isEqualTo(2);
         assertThat(versions().active("other")).isEqualTo(1);
+    }
+
+    private void start(int node, long boot, String... services) {
+        apply(
+                new HostedServices(state.view())
+                        .announcement(
+                                new NodeBoot(n(node), boot), new TreeSet<>(List.of(services))));
+        restart(node, boot);
+    }
+
+    @Test
+    void aNewServiceWaitsForTheNodesThatAreKnownToLackIt() {
+        start(1, 2, "old", "new");
+        start(2, 2, "old");
+        start(3, 2);
+        assertThat(versions().lacking("new", 1)).containsExactly(n(2), n(3));
+        assertThat(versions().activation("new", 1)).isNull();
+
+        restart(3, 3); // with a release that announces nothing
+        start(2, 3, "old", "new");
+        assertThat(versions().isUsed("new", 1)).isFalse();
+        apply(versions().activation("new", 1));
+        assertThat(versions().isUsed("new", 1)).isTrue();
+    }
+
+    @Test
+    void aServiceThatAllNodesHaveDroppedIsNewAgain() {
+        for (int node = 1; node <= 3; node++) {
+            start(node, 2, "s");
+        }
+        apply(versions().activation("s", 1));
+        for (int node = 1; node <= 3; node++) {
+            assertThat(versions().isUsed("s", 1)).isTrue();
+            start(node, 3, "other");
+        }
+        assertThat(versions().isUsed("s", 1)).isFalse();
+    }
+
+    @Test
+    void nodesWithAnOlderBuildAreNamed() {
+        assertThat(Upgrade.olderNodes(state.view())).isEmpty();
+        apply(
+                new TopologyChange.Rejoin(
+                        state.view()
+                                .topology()
+                                .node(n(2))
+                                .withIncarnation(2)
+                                .withWire(new WireRange(1, ClusterVersion.LATEST + 1))));
+        assertThat(Upgrade.olderNodes(state.view())).containsExactly(n(1), n(3));
     }
 }

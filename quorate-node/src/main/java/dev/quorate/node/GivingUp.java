@@ -18,4 +18,17 @@ public final class GivingUp {
                 });
         return answer;
     }
+
+    /// Completes `answer` as `asked` completes; cancelling it cancels both.
+    static <T> void relay(CompletableFuture<T> asked, CompletableFuture<T> answer) {
+        var _ = on(asked, answer);
+        var _ =
+                asked.whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        answer.complete(value);
+                    } else {
+                        answer.completeExceptionally(failure);
+                    }
+                });
+    }
 }

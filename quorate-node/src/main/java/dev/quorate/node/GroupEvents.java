@@ -37,7 +37,14 @@ record GroupEvents(Quorate node, GroupId group, String service)
                         Outcome.Code.NO_SUCH_GROUP,
                         Outcome.Retry.NEVER,
                         group + " was merged into another group: watch that one")
-                : node.group(group).ask(query, replica.level(), Watch.WAIT, replica.reach());
+                : node.serviceUpgrade()
+                        .whenActive(
+                                new ServiceUpgrade.Need(service, 1, /* isWrite= */ false),
+                                Watch.WAIT,
+                                left ->
+                                        node.group(group)
+                                                .ask(query, replica.level(), left, replica.reach()),
+                                refusal -> refusal);
     }
 
     @Override

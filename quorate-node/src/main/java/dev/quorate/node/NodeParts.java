@@ -177,9 +177,9 @@ final class NodeParts {
         if (security != null) {
             register("identity", security::close, "reactor", "links", "peers");
         }
-        registration.start();
-        register("registration", registration::close, registration::trouble, "reactor");
         serviceUpgrade = startServiceUpgrade(factory);
+        registration.start(serviceUpgrade::isAnnounced);
+        register("registration", registration::close, registration::trouble, "reactor");
         registerAppliers();
         reporter = reporter();
         started = true;
@@ -348,7 +348,7 @@ final class NodeParts {
     }
 
     private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {
-        ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory);
+        ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory, Scheduler.system());
         upgrade.start();
         register("services", upgrade::close, upgrade::trouble, "reactor");
         return upgrade;

@@ -149,9 +149,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     private List<Bytes> gather(Queries queries, SnapshotQuery.Scope scope, Q query) {
         int version = service.queries().versionOf(query);
-        if (version > 1) {
-            node.serviceUpgrade().awaitActive(service.name(), version, limit);
-        }
+        node.serviceUpgrade().awaitActive(service.name(), version, /* isWrite= */ false, limit);
         Bytes request =
                 new ServiceRequest(service.name(), "", service.queries().encode(query))
                         .encode(version);
@@ -181,8 +179,8 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                 time ->
                         node.serviceUpgrade()
                                 .whenActive(
-                                        service.name(),
-                                        version,
+                                        new ServiceUpgrade.Need(
+                                                service.name(), version, /* isWrite= */ false),
                                         time,
                                         left ->
                                                 node.shards()
@@ -318,7 +316,10 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         Bytes entry = encode(key, command, version);
         return node.serviceUpgrade()
                 .whenActive(
-                        service.name(), version, limit, left -> send.apply(entry, left), unsent);
+                        new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ true),
+                        limit,
+                        left -> send.apply(entry, left),
+                        unsent);
     }
 
     /// Encodes a command, and checks that it can be decoded: one that cannot would stop all

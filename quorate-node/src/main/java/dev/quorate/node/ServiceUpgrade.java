@@ -2,53 +2,99 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.metadata.HostedServices;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.service.ServiceHost;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Announces the versions of this node's services, and holds requests back until their version is
-/// active. [ServiceVersions] decides. Thread-safe.
-final class ServiceUpgrade implements ClientNode.Versions {
-    private static final Duration RETRY = Duration.ofMillis(200);
+/// Announces this node's services and their versions, and holds a request back until all nodes have
+/// what it needs. [ServiceVersions] decides. Thread-safe; public for the simulator.
+///
+/// @hidden
+public final class ServiceUpgrade implements ClientNode.Versions {
+    private static final long POLL_NANOS = 20_000_000;
+    private static final long REFUSED_PAUSE_NANOS = 5_000_000_000L;
+    private static final Duration PROPOSAL = Duration.ofSeconds(2);
+
+    /// Refusals in a row after which the registry is taken to be full. Single ones are caused by an
+    /// outdated view.
+    private static final int REFUSALS_MAX = 5;
 
     private final GroupZero zero;
     private final NodeBoot self;
-    private final Map<String, Integer> hosted;
+    private final Scheduler scheduler;
+    private final TreeMap<String, Integer> hosted;
+    private final boolean hostsServices;
+    private final Map<Need, ArrayDeque<Held>> held = new LinkedHashMap<>();
 
-    // versions that some request has waited for, by service
-    private final Map<String, Integer> wanted = new ConcurrentHashMap<>();
-    private final Thread proposer =
-            Thread.ofVirtual().name("quorate-service-versions").unstarted(this::run);
+    // versions whose first use is not recorded yet, by service
+    private final Map<String, Integer> wanted = new TreeMap<>();
+    private boolean isPolling;
+    private boolean isProposing;
+    private long proposeAtNanos;
+    private int refusals;
+    private volatile boolean isHolding;
     private volatile boolean closed;
 
-    ServiceUpgrade(GroupZero zero, NodeBoot self, StateMachineFactory factory) {
+    /// What a request needs.
+    ///
+    /// @param isWrite whether it enters a log, which a node without the service could not apply
+    public record Need(String service, int version, boolean isWrite) {}
+
+    /// @param send gets the time that is left; returns what must run after the lock is released
+    private record Held(
+            long untilNanos,
+            CompletableFuture<?> result,
+            Function<Duration, Runnable> send,
+            Runnable reject) {}
+
+    ServiceUpgrade(
+            GroupZero zero, NodeBoot self, StateMachineFactory factory, Scheduler scheduler) {
         this.zero = zero;
         this.self = self;
-        hosted = factory.versions();
+        this.scheduler = scheduler;
+        hosted = new TreeMap<>(factory.versions());
+        hostsServices = factory instanceof ServiceHost || !hosted.isEmpty();
+        proposeAtNanos = scheduler.nanos();
     }
 
     void start() {
-        proposer.start();
+        if (hostsServices) {
+            pollSoon();
+        }
     }
 
     void close() {
         closed = true;
-        proposer.interrupt();
+    }
+
+    /// Whether the node may register its start: other nodes then see which services it lacks.
+    public synchronized boolean isAnnounced() {
+        MetadataView view = zero.view();
+        return view.version() < ClusterVersion.V4
+                || refusals >= REFUSALS_MAX
+                || announcements(view).isEmpty();
     }
 
     /// Why this node cannot apply the commands of others; empty if it can.
@@ -64,111 +110,218 @@ final class ServiceUpgrade implements ClientNode.Versions {
         return "";
     }
 
-    private void run() {
-        while (!closed) {
-            MetadataView view = zero.view();
-            ServiceVersions versions = new ServiceVersions(view);
-            List<@Nullable MetadataEntry> entries = new ArrayList<>();
-            hosted.forEach((service, version) ->
-                    entries.add(versions.announcement(self, service, version)));
-            for (String service : List.copyOf(wanted.keySet())) {
-                entries.add(
-                        versions.activation(
-                                service, Objects.requireNonNull(wanted.remove(service))));
+    /// Sends a request as soon as all nodes have what it needs. Requests with the same need keep
+    /// their order.
+    ///
+    /// @param send gets the time that is left; must not block
+    /// @param unsent gives the result if the nodes do not have it within `limit`
+    public <T> CompletableFuture<T> whenActive(
+            Need need,
+            Duration limit,
+            Function<Duration, CompletableFuture<T>> send,
+            Function<Outcome.Rejected, T> unsent) {
+        // the node itself refuses the commands of a service that it lacks
+        boolean isForeign = need.version() == 1 && !hosted.containsKey(need.service());
+        return isForeign || (!isHolding && admits(need))
+                ? send.apply(limit)
+                : hold(need, limit, send, unsent);
+    }
+
+    private <T> CompletableFuture<T> hold(
+            Need need,
+            Duration limit,
+            Function<Duration, CompletableFuture<T>> send,
+            Function<Outcome.Rejected, T> unsent) {
+        synchronized (this) {
+            if (held.containsKey(need) || !admits(need)) {
+                CompletableFuture<T> result = new CompletableFuture<>();
+                held.computeIfAbsent(need, _ -> new ArrayDeque<>())
+                        .add(
+                                new Held(
+                                        scheduler.nanos() + limit.toNanos(),
+                                        result,
+                                        left -> forward(() -> send.apply(left), result),
+                                        () -> result.complete(unsent.apply(rejection(need)))));
+                isHolding = true;
+                pollSoon();
+                return result;
             }
-            entries.removeIf(Objects::isNull);
-            if (entries.isEmpty()) {
-                LockSupport.park(this);
+        }
+        return send.apply(limit);
+    }
+
+    private static <T> Runnable forward(
+            Supplier<CompletableFuture<T>> send, CompletableFuture<T> result) {
+        try {
+            CompletableFuture<T> sent = send.get();
+            return () -> GivingUp.relay(sent, result);
+        } catch (RuntimeException failure) {
+            return () -> result.completeExceptionally(failure);
+        }
+    }
+
+    /// Whether a request may be sent now. Starts to record its first use, if all nodes are ready
+    /// for it.
+    private boolean admits(Need need) {
+        MetadataView view = zero.view();
+        ServiceVersions versions = new ServiceVersions(view);
+        boolean isFirstVersion = need.version() == 1;
+        if (versions.isUsed(need.service(), need.version()) || (isFirstVersion && !hostsServices)) {
+            return true;
+        }
+        if (!versions.lacking(need.service(), need.version()).isEmpty()) {
+            return false;
+        }
+        if (isFirstVersion && !need.isWrite()) {
+            return true;
+        }
+        if (!showsThisStart(view)) {
+            return false;
+        }
+        if (view.version() >= ClusterVersion.V4) {
+            want(need);
+        }
+        // a service must stay usable while group 0 cannot record anything
+        return isFirstVersion;
+    }
+
+    /// An older view may lack the rollback of another node.
+    private boolean showsThisStart(MetadataView view) {
+        NodeInfo own = view.topology().node(self.node());
+        return own != null && own.incarnation() >= self.incarnation();
+    }
+
+    private synchronized void want(Need need) {
+        wanted.merge(need.service(), need.version(), Math::max);
+        pollSoon();
+    }
+
+    private synchronized void pollSoon() {
+        if (!isPolling) {
+            isPolling = true;
+            scheduler.after(POLL_NANOS, this::poll);
+        }
+    }
+
+    private synchronized void poll() {
+        isPolling = false;
+        held.forEach(this::release);
+        held.values().removeIf(ArrayDeque::isEmpty);
+        isHolding = !held.isEmpty();
+        MetadataView view = zero.view();
+        ServiceVersions versions = new ServiceVersions(view);
+        List<MetadataEntry> entries = announcements(view);
+        wanted.entrySet()
+                .removeIf(one -> versions.activation(one.getKey(), one.getValue()) == null);
+        wanted.forEach((service, version) ->
+                entries.add(Objects.requireNonNull(versions.activation(service, version))));
+        boolean hasEntries = !closed && !entries.isEmpty();
+        if (hasEntries && view.version() >= ClusterVersion.V4) {
+            propose(entries.getFirst());
+        }
+        if (hasEntries || isHolding) {
+            pollSoon();
+        }
+    }
+
+    private void release(Need need, ArrayDeque<Held> requests) {
+        boolean isAdmitted = !closed && admits(need);
+        for (int count = requests.size(); count > 0; count--) {
+            Held request = requests.removeFirst();
+            Duration left = Duration.ofNanos(request.untilNanos() - scheduler.nanos());
+            if (request.result().isDone()) {
                 continue;
             }
-            if (view.version() >= ClusterVersion.V4) {
-                entries.forEach(entry -> zero.propose(Objects.requireNonNull(entry)));
+            if (closed || !left.isPositive()) {
+                scheduler.after(0, request.reject());
+            } else if (isAdmitted) {
+                scheduler.after(0, request.send().apply(left));
+            } else {
+                requests.addLast(request);
             }
-            LockSupport.parkNanos(this, RETRY.toNanos());
         }
     }
 
-    /// Sends a request as soon as the version that it needs is active.
-    ///
-    /// @param send gets the time that is left
-    /// @param unsent gives the outcome if the version is not active within `limit`
-    CompletableFuture<Outcome> whenActive(
-            String service,
-            int version,
-            Duration limit,
-            Function<Duration, CompletableFuture<Outcome>> send,
-            Function<Outcome.Rejected, Outcome> unsent) {
-        if (version == 1 || isActive(service, version)) {
-            return send.apply(limit);
+    private List<MetadataEntry> announcements(MetadataView view) {
+        List<MetadataEntry> entries = new ArrayList<>();
+        if (hostsServices) {
+            Optional.ofNullable(
+                            new HostedServices(view).announcement(self, hosted.navigableKeySet()))
+                    .ifPresent(entries::add);
         }
-        long untilNanos = System.nanoTime() + limit.toNanos();
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        Thread.startVirtualThread(() -> {
-            while (!outcome.isDone()) {
-                Duration left = Duration.ofNanos(untilNanos - System.nanoTime());
-                if (closed || !left.isPositive()) {
-                    outcome.complete(unsent.apply(rejection(service, version)));
-                } else if (isActive(service, version)) {
-                    forward(send, left, outcome);
-                } else {
-                    awaitActivation(service, version, left);
-                }
-            }
-        });
-        return outcome;
+        ServiceVersions versions = new ServiceVersions(view);
+        hosted.forEach((service, version) ->
+                Optional.ofNullable(versions.announcement(self, service, version))
+                        .ifPresent(entries::add));
+        return entries;
     }
 
-    private static void forward(
-            Function<Duration, CompletableFuture<Outcome>> send,
-            Duration left,
-            CompletableFuture<Outcome> outcome) {
-        try {
-            CompletableFuture<Outcome> sent = send.apply(left);
-            GivingUp.on(sent, outcome).complete(sent.join());
-        } catch (RuntimeException failure) {
-            outcome.completeExceptionally(failure);
+    private void propose(MetadataEntry entry) {
+        if (!isProposing && scheduler.nanos() - proposeAtNanos >= 0) {
+            isProposing = true;
+            var _ =
+                    zero.submit(MetadataCodec.encode(entry), PROPOSAL)
+                            .whenComplete(
+                                    (outcome, _) -> scheduler.after(0, () -> proposed(outcome)));
         }
     }
 
-    private void awaitActivation(String service, int version, Duration left) {
-        if (new ServiceVersions(zero.view()).activation(service, version) != null) {
-            wanted.merge(service, version, Math::max);
-            LockSupport.unpark(proposer);
+    private synchronized void proposed(@Nullable Outcome outcome) {
+        isProposing = false;
+        if (outcome instanceof Outcome.Applied) {
+            refusals = 0;
+        } else if (outcome instanceof Outcome.Rejected refusal
+                && refusal.code() == Outcome.Code.REFUSED) {
+            refusals++;
         }
-        LockSupport.parkNanos(this, Math.min(left.toNanos(), RETRY.toNanos() / 4));
+        proposeAtNanos =
+                scheduler.nanos()
+                        + (refusals < REFUSALS_MAX ? POLL_NANOS << refusals : REFUSED_PAUSE_NANOS);
     }
 
     @Override
-    public void awaitActive(String service, int version, Duration limit) {
-        long untilNanos = System.nanoTime() + limit.toNanos();
-        while (!isActive(service, version)) {
-            Duration left = Duration.ofNanos(untilNanos - System.nanoTime());
-            if (closed || !left.isPositive() || Thread.currentThread().isInterrupted()) {
-                throw new RejectedException(rejection(service, version));
-            }
-            awaitActivation(service, version, left);
-        }
+    public boolean isActive(String service, int version, boolean isWrite) {
+        return admits(new Need(service, version, isWrite));
     }
 
     @Override
-    public boolean isActive(String service, int version) {
-        return new ServiceVersions(zero.view()).active(service) >= version;
+    public void awaitActive(String service, int version, boolean isWrite, Duration limit) {
+        Need need = new Need(service, version, isWrite);
+        long untilNanos = scheduler.nanos() + limit.toNanos();
+        while (!admits(need)) {
+            if (closed
+                    || scheduler.nanos() - untilNanos >= 0
+                    || Thread.currentThread().isInterrupted()) {
+                throw new RejectedException(rejection(need));
+            }
+            scheduler.sleep(POLL_NANOS);
+        }
     }
 
-    private Outcome.Rejected rejection(String service, int version) {
+    private Outcome.Rejected rejection(Need need) {
         MetadataView view = zero.view();
-        List<NodeId> lacking = new ServiceVersions(view).lacking(service, version);
-        String why =
-                view.version() < ClusterVersion.V4
-                        ? "the cluster is below version 4: finalize its upgrade"
-                        : lacking.isEmpty()
-                                ? "group 0 has not activated it yet: retry"
-                                : lacking + " do not have it: upgrade or remove these nodes";
+        List<NodeId> lacking = new ServiceVersions(view).lacking(need.service(), need.version());
+        boolean isFirstVersion = need.version() == 1;
+        Outcome.Code code = Outcome.Code.UNSUPPORTED;
+        String why;
+        if (!isFirstVersion && view.version() < ClusterVersion.V4) {
+            why = "the cluster is below version 4: finalize its upgrade";
+        } else if (!lacking.isEmpty()) {
+            why = lacking + " do not have it: upgrade or remove these nodes";
+        } else if (isFirstVersion) {
+            code = closed ? Outcome.Code.STOPPING : Outcome.Code.NO_LEADER;
+            why = "this node has not reached group 0 since its start: retry when it is ready";
+        } else {
+            why = "group 0 has not activated it yet: retry";
+        }
         return new Outcome.Rejected(
-                Outcome.Code.UNSUPPORTED,
+                code,
                 Outcome.Retry.LATER,
                 /* leader= */ null,
-                "the request needs version %d of service %s, and %s"
-                        .formatted(version, service, why));
+                "the request needs %sservice %s, and %s"
+                        .formatted(
+                                isFirstVersion ? "" : "version " + need.version() + " of ",
+                                need.service(),
+                                why));
     }
 }

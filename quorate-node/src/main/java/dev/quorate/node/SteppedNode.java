@@ -5,6 +5,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.health.HealthMonitor;
@@ -47,6 +48,7 @@ public final class SteppedNode implements Cluster {
     private final Shards shards;
     private final LoadMeter load;
     private @Nullable Queries queries;
+    private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
     ///
@@ -113,6 +115,11 @@ public final class SteppedNode implements Cluster {
         return scheduler;
     }
 
+    /// The state of group 0 that this node has applied.
+    public MetadataView metadata() {
+        return zero.view();
+    }
+
     /// See [Quorate#wholeState].
     public WholeState wholeState() {
         return new WholeState(gateway, zero, shards);
@@ -121,6 +128,15 @@ public final class SteppedNode implements Cluster {
     /// See [Quorate#restore].
     public StateRestore restore() {
         return new StateRestore(gateway, zero, wholeState(), vshards);
+    }
+
+    /// Announces this node's services, once, before [#newTransactionClient].
+    public ServiceUpgrade startServices(long bootEpoch, StateMachineFactory machines) {
+        ServiceUpgrade upgrade =
+                new ServiceUpgrade(zero, new NodeBoot(self, bootEpoch), machines, scheduler);
+        upgrade.start();
+        versions = upgrade;
+        return upgrade;
     }
 
     /// Creates a client like [Quorate#transactionClient]; a node should have only one.
@@ -134,7 +150,7 @@ public final class SteppedNode implements Cluster {
                         scheduler,
                         this::group,
                         machines,
-                        ClientNode.Versions.ALL,
+                        versions,
                         this::version,
                         gateway.boundary().code()));
     }

@@ -102,4 +102,47 @@ class ServiceUpgradeTest {
             assertThat(client.write("k", new PayWithFee(0, 1))).isEqualTo(107);
         }
     }
+
+    @Test
+    void aCanaryWithANewServiceCanBeRolledBack() throws Exception {
+        Service<Pay, Void, Long> added =
+                Json.service(
+                        "tips",
+                        () ->
+                                new Total<Pay>() {
+                                    @Override
+                                    public Long apply(ServiceCommand<Pay> tip) {
+                                        total += tip.command().amount();
+                                        return total;
+                                    }
+                                });
+        Duration patient = Duration.ofMinutes(2);
+        try (Trio trio = new Trio(directory, Map.of()).hosting(Services.of(OLD))) {
+            trio.startAll();
+            trio.stop(3);
+            trio.hosting(Services.of(OLD, added)).start(3);
+            assertThatThrownBy(() ->
+                            trio.node(3)
+                                    .service(added)
+                                    .withDeadline(Duration.ofMillis(100))
+                                    .write("k", new Pay(1)))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("service tips, and [n1, n2] do not have it");
+            trio.stop(3);
+            trio.hosting(Services.of(OLD)).start(3);
+            assertThat(trio.node(3).service(OLD).withDeadline(patient).write("k", new Pay(1)))
+                    .isEqualTo(1);
+
+            trio.hosting(Services.of(OLD, added)).stop(1);
+            trio.start(1);
+            CompletableFuture<Long> waiting =
+                    trio.node(1).service(added).withDeadline(patient).writeAsync("k", new Pay(5));
+            for (int node = 2; node <= 3; node++) {
+                assertThat(waiting).isNotDone();
+                trio.stop(node);
+                trio.start(node);
+            }
+            assertThat(waiting.get()).isEqualTo(5);
+        }
+    }
 }

@@ -17,7 +17,7 @@ record ApplicationKind(StateMachineFactory factory, ServiceAudit audit) implemen
 
     @Override
     public long snapshotHash(Bytes snapshot) {
-        return ApplicationMachine.hash(snapshot);
+        return audit.hash(snapshot);
     }
 
     @Override

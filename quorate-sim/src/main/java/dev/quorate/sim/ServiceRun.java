@@ -6,6 +6,7 @@ import dev.quorate.sim.workload.FailingServices;
 import dev.quorate.sim.workload.GreedyTransactions;
 import dev.quorate.sim.workload.ServiceNodes;
 import dev.quorate.sim.workload.ServiceWorkload;
+import dev.quorate.sim.world.Rollout;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.Variant;
 import dev.quorate.sim.world.World;
@@ -83,7 +84,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                         config,
                         draw.trace,
                         new ApplicationKind(services, audit));
-        ServiceNodes application = new ServiceNodes(cluster, world, services);
+        ServiceNodes application = new ServiceNodes(cluster, world, services, audit.rollout());
         world.application = application;
         world.firstBuild = ClusterVersion.LATEST;
         cluster.create(
@@ -130,7 +131,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                         shape.config(),
                         draw.trace,
                         new ApplicationKind(services, audit));
-        ServiceNodes application = new ServiceNodes(cluster, world, services);
+        ServiceNodes application = new ServiceNodes(cluster, world, services, audit.rollout());
         world.application = application;
         world.firstBuild = build;
         List<VShardId> used = new ArrayList<>();
@@ -163,11 +164,19 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                             () -> simulation.newestView().version() == ClusterVersion.LATEST,
                             Duration.ofMinutes(1))
                     .startClients();
-            if (services.whyNotMovable().isEmpty() && shape.config().groups() > 1) {
+            Rollout rollout = audit.rollout();
+            boolean isMovable =
+                    rollout == null ? services.whyNotMovable().isEmpty() : rollout.isMovable();
+            if (isMovable && shape.config().groups() > 1) {
                 simulation.shards.choose(used);
                 simulation.moveShards(Duration.ofMillis(random.pick(List.of(200, 1_000))));
             }
-            simulation.storm(shape.faults(), shape.storm()).heal().stopClients();
+            if (rollout == null) {
+                simulation.storm(shape.faults(), shape.storm());
+            } else {
+                new RolloutSteps(cluster, rollout, application).play();
+            }
+            simulation.heal().stopClients();
             simulation.shards.stop();
             // a snapshot that met faults is followed by a long pause
             cluster.await(
@@ -183,6 +192,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
     private Variant.Shape shape(Prng random) {
         SimConfig config =
                 SimConfig.drawn(random).withRoomForServices().resized(3, 1 + random.nextInt(4));
+        config = audit.rollout() == null ? config : config.withLargeSegments();
         Faults faults =
                 random.pick(
                         List.of(

@@ -1,10 +1,12 @@
 package dev.quorate.sim;
 
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Transaction;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
+import dev.quorate.sim.world.Rollout;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
@@ -33,13 +35,19 @@ public final class ServiceSimulation {
     /// Name of the system property that runs a single seed.
     static final String SEED = "quorate.seed";
 
+    private final @Nullable Services before;
     private final Services services;
     private final Supplier<? extends Model> model;
     private final long firstSeed;
     private final int seeds;
 
     private ServiceSimulation(
-            Services services, Supplier<? extends Model> model, long firstSeed, int seeds) {
+            @Nullable Services before,
+            Services services,
+            Supplier<? extends Model> model,
+            long firstSeed,
+            int seeds) {
+        this.before = before;
         this.services = services;
         this.model = model;
         this.firstSeed = firstSeed;
@@ -60,6 +68,12 @@ public final class ServiceSimulation {
     public interface Client {
         /// The client's number, from 0 on.
         int number();
+
+        /// Whether the client's node runs the new program of a [#rollout]; the operation must use
+        /// that program's services. Always true without a rollout.
+        default boolean isUpgraded() {
+            return true;
+        }
 
         /// Random numbers that follow from the seed.
         RandomGenerator random();
@@ -113,12 +127,23 @@ public final class ServiceSimulation {
 
     /// Simulates these services with the clients of a model.
     public static ServiceSimulation of(Services services, Supplier<? extends Model> model) {
-        return new ServiceSimulation(services, model, 1, 20);
+        return new ServiceSimulation(null, services, model, 1, 20);
+    }
+
+    /// Rehearses a rolling upgrade between two versions of a program, under faults: some nodes are
+    /// upgraded and rolled back, and then all are upgraded. A failure names the message or field
+    /// that one program cannot read, or the command that they apply differently.
+    ///
+    /// Requests that use an addition wait as on real nodes, and get a [Reply.Refusal] while an old
+    /// node remains. [Model#check] runs with the new program.
+    public static ServiceSimulation rollout(
+            Services before, Services after, Supplier<? extends Model> model) {
+        return new ServiceSimulation(before, after, model, 1, 20);
     }
 
     /// Chooses the seeds; 1 to 20 unless this is called.
     public ServiceSimulation seeds(long first, int count) {
-        return new ServiceSimulation(services, model, first, count);
+        return new ServiceSimulation(before, services, model, first, count);
     }
 
     /// Runs all seeds.
@@ -136,10 +161,14 @@ public final class ServiceSimulation {
     }
 
     private void run(long seed) {
-        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ false);
+        ServiceAudit audit = audit(/* comparesEveryEntry= */ false);
         try {
             simulate(seed, audit);
-        } catch (Violation | AssertionError | UnloadableState failure) {
+        } catch (Violation
+                | AssertionError
+                | UnloadableState
+                | UnknownCommand
+                | IllegalArgumentException failure) {
             String finding = audit.finding().isEmpty() ? diagnose(seed) : audit.finding();
             throw new AssertionError(
                     "seed 0x%x (-D%s=0x%x runs it alone): %s"
@@ -154,13 +183,20 @@ public final class ServiceSimulation {
 
     /// Runs a failed seed again, to find the first key in which replicas differ; empty for none.
     private String diagnose(long seed) {
-        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ true);
+        ServiceAudit audit = audit(/* comparesEveryEntry= */ true);
         try {
             simulate(seed, audit);
         } catch (RuntimeException | AssertionError _) {
             // the failure of the first run is reported
         }
         return audit.finding();
+    }
+
+    private ServiceAudit audit(boolean comparesEveryEntry) {
+        return new ServiceAudit(
+                services,
+                comparesEveryEntry,
+                before == null ? null : new Rollout(before, services));
     }
 
     private void simulate(long seed, ServiceAudit audit) {

@@ -161,6 +161,19 @@ public record SimConfig(
         return new SimConfig(nodes, groups, replicas, timing, raftLimits, many, shell, load);
     }
 
+    /// This configuration with room in the journal for the moves of a long run, which carry many
+    /// kept results.
+    SimConfig withLargeSegments() {
+        Shell large =
+                new Shell(
+                        1 << 20,
+                        shell.turnInputsMax(),
+                        shell.mailboxMax(),
+                        shell.flushEvery(),
+                        shell.applyCost());
+        return new SimConfig(nodes, groups, replicas, timing, raftLimits, limits, large, load);
+    }
+
     /// This configuration with other clients.
     public SimConfig withClients(int newClients, Duration newThinkMax) {
         Load other = new Load(newClients, load.keys, newThinkMax);

@@ -5,6 +5,7 @@ import dev.quorate.service.Services;
 import dev.quorate.sim.world.ApplicationMachine;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 
 /// A state machine together with its storage, which outlives crashes of the node.
 public interface StoredMachine extends StateMachine {
@@ -30,4 +31,7 @@ public interface StoredMachine extends StateMachine {
     default StoredMachine runBy(int build) {
         return this;
     }
+
+    /// A node opens the machine, perhaps with another version of its program than before.
+    default void openedOn(NodeId node) {}
 }

@@ -94,9 +94,9 @@ final class BodyScope {
         throwIfAborted();
     }
 
-    void requireActive(Service<?, ?, ?> service, int version) {
-        if (version > 1 && !versions.isActive(service.name(), version)) {
-            throw abort(new InactiveVersion(service.name(), version));
+    void requireActive(Service<?, ?, ?> service, int version, boolean isWrite) {
+        if (!versions.isActive(service.name(), version, isWrite)) {
+            throw abort(new InactiveVersion(service.name(), version, isWrite));
         }
     }
 }

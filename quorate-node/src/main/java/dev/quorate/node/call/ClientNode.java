@@ -39,21 +39,22 @@ public record ClientNode(
         Versions ALL =
                 new Versions() {
                     @Override
-                    public boolean isActive(String service, int version) {
+                    public boolean isActive(String service, int version, boolean isWrite) {
                         return true;
                     }
 
                     @Override
-                    public void awaitActive(String service, int version, Duration limit) {}
+                    public void awaitActive(
+                            String service, int version, boolean isWrite, Duration limit) {}
                 };
 
         /// Whether every node has the version.
-        boolean isActive(String service, int version);
+        boolean isActive(String service, int version, boolean isWrite);
 
         /// Blocks until that is so.
         ///
         /// @throws RejectedException after the limit
-        void awaitActive(String service, int version, Duration limit);
+        void awaitActive(String service, int version, boolean isWrite, Duration limit);
     }
 
     /// Reports the exception of a body's valid run, unless it is an ordinary outcome.

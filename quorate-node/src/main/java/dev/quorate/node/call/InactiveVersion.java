@@ -7,8 +7,9 @@ final class InactiveVersion extends RuntimeException {
 
     private final String service;
     private final int version;
+    private final boolean isWrite;
 
-    InactiveVersion(String service, int version) {
+    InactiveVersion(String service, int version, boolean isWrite) {
         super(
                 "this run has ended, to wait for version " + version + " of service " + service,
                 null,
@@ -16,9 +17,10 @@ final class InactiveVersion extends RuntimeException {
                 false);
         this.service = service;
         this.version = version;
+        this.isWrite = isWrite;
     }
 
     void await(ClientNode node, long endNanos) {
-        node.versions().awaitActive(service, version, node.until(endNanos));
+        node.versions().awaitActive(service, version, isWrite, node.until(endNanos));
     }
 }

@@ -115,7 +115,7 @@ public final class OpenSnapshot implements ClusterSnapshot {
             SnapshotQuery.Scope what, Service<C, Q, A> service, String key, Q query) {
         scope.requireInside();
         int version = service.queries().versionOf(query);
-        scope.requireActive(service, version);
+        scope.requireActive(service, version, /* isWrite= */ false);
         Bytes request =
                 new ServiceRequest(service.name(), key, service.queries().encode(query))
                         .encode(version);

@@ -45,7 +45,7 @@ final class OpenTransaction implements Transaction {
                 key,
                 copy -> {
                     int version = service.commands().versionOf(command);
-                    scope.requireActive(service, version);
+                    scope.requireActive(service, version, /* isWrite= */ true);
                     // transactions exist from cluster version 4 on
                     int field =
                             DataVersion.of(
@@ -89,6 +89,7 @@ final class OpenTransaction implements Transaction {
                             + " cannot be used in a transaction: its state must implement"
                             + " TransactionalState");
         }
+        scope.requireActive(service, 1, /* isWrite= */ false);
         usedServices.add(service.name());
         Bytes answer;
         try {

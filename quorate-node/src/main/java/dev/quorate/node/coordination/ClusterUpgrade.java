@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -62,9 +63,20 @@ public final class ClusterUpgrade {
     /// support it are refused from then on.
     ///
     /// @return the version in use
-    /// @throws RejectedException if a node with an older build has joined meanwhile
+    /// @throws RejectedException if nodes with an older build prevent that
     public int complete() {
-        MetadataEntry.ClusterVersionBump raise = Upgrade.finalization(metadata.current());
+        MetadataView view = metadata.current();
+        MetadataEntry.ClusterVersionBump raise = Upgrade.finalization(view);
+        List<NodeId> older = Upgrade.olderNodes(view);
+        if (!older.isEmpty()) {
+            throw new RejectedException(
+                    new Outcome.Rejected(
+                            Outcome.Code.REFUSED,
+                            Outcome.Retry.NEVER,
+                            /* leader= */ null,
+                            "the upgrade cannot be finalized while %s run an older build: upgrade or remove these nodes; the cluster stays at version %d"
+                                    .formatted(older, view.version())));
+        }
         if (raise != null) {
             int target = raise.to();
             try {

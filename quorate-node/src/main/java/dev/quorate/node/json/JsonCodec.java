@@ -11,6 +11,7 @@ import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +26,18 @@ import org.jspecify.annotations.Nullable;
 record JsonCodec<T extends @Nullable Object>(
         ObjectReader reader,
         ObjectWriter writer,
-        SinceVersions versions,
+        Evolution evolution,
         @Nullable Codec<T> older,
         @Nullable Codec<T> stricter,
         UnaryOperator<JsonGenerator> marks,
         @Nullable ValueCheck values,
         Function<Bytes, @Nullable T> fallback)
         implements Codec<T> {
+    /// How the type relates to those of other versions of the program.
+    ///
+    /// @param format see [Codec#format]
+    /// @param content writes only the properties that are in use
+    record Evolution(SinceVersions versions, long format, ObjectWriter content) {}
 
     @Override
     public Bytes encode(T value) {
@@ -50,13 +56,17 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public Bytes encodeUnchecked(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = marks.apply(writer.createGenerator(bytes))) {
-            writer.writeValue(out, value);
+        write(writer, value, bytes);
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    private void write(ObjectWriter with, T value, OutputStream target) {
+        try (JsonGenerator out = marks.apply(with.createGenerator(target))) {
+            with.writeValue(out, value);
         } catch (IOException failure) {
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + cause(failure), failure);
         }
-        return Bytes.wrap(bytes.toByteArray());
     }
 
     @Override
@@ -92,13 +102,25 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     @Override
+    public long digestOfContent(T value) {
+        JsonDigest digest = new JsonDigest();
+        write(evolution.content(), value, digest);
+        return digest.value();
+    }
+
+    @Override
+    public long format(int serviceVersion) {
+        return evolution.format();
+    }
+
+    @Override
     public int version() {
-        return versions.newest();
+        return evolution.versions().newest();
     }
 
     @Override
     public int versionOf(T value) {
-        return versions.of(value);
+        return evolution.versions().of(value);
     }
 
     @Override

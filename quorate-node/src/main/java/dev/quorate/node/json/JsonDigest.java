@@ -2,50 +2,84 @@ package dev.quorate.node.json;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
+import java.io.OutputStream;
+import java.util.Arrays;
 
 /// A digest of compact JSON that ignores the order of properties and of array elements. Sets are
 /// written as arrays, in an order that differs between JVMs and after a reload.
-final class JsonDigest {
-    private final Bytes json;
-    private int at;
+final class JsonDigest extends OutputStream {
+    // `sum` and `member` of each enclosing object or array
+    private long[] outer = new long[8];
+    private int depth;
 
-    private JsonDigest(Bytes json) {
-        this.json = json;
-    }
+    // the hashes of the ended members of the present object or array, and of the present member
+    private long sum;
+    private long member;
+
+    private byte[] text = new byte[32];
+
+    // -1 outside of strings
+    private int textLength = -1;
+    private boolean isEscaped;
 
     static long of(Bytes json) {
-        return new JsonDigest(json).members();
+        JsonDigest digest = new JsonDigest();
+        for (int at = 0; at < json.length(); at++) {
+            digest.write(json.at(at));
+        }
+        return digest.value();
     }
 
-    /// The sum of the hashes of all members up to the end of the present object or array.
-    private long members() {
-        long sum = 0;
-        long member = 0;
-        while (at < json.length()) {
-            byte next = json.at(at++);
-            switch (next) {
-                case '{', '[' -> member = Hash64.of(Hash64.of(member, next), members());
-                case '}', ']' -> {
-                    return sum + member;
-                }
-                case ',' -> {
-                    sum += member;
-                    member = 0;
-                }
-                case '"' -> member = Hash64.of(member, string());
-                case ' ', '\t', '\n', '\r' -> {} // see Ordering
-                default -> member = Hash64.of(member, next);
-            }
-        }
+    long value() {
         return sum + member;
     }
 
-    private long string() {
-        int start = at;
-        while (at < json.length() && json.at(at) != '"') {
-            at += json.at(at) == '\\' ? 2 : 1;
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+        for (int at = offset; at < offset + length; at++) {
+            write(bytes[at]);
         }
-        int end = Math.min(at++, json.length());
-        return Hash64.of(Bytes.read(json.asBuffer().position(start), end - start));
+    }
+
+    @Override
+    public void write(int value) {
+        byte next = (byte) value;
+        if (textLength >= 0) {
+            continueString(next);
+            return;
+        }
+        switch (next) {
+            case '{', '[' -> {
+                outer = depth < outer.length ? outer : Arrays.copyOf(outer, 2 * depth);
+                outer[depth++] = sum;
+                outer[depth++] = Hash64.of(member, next);
+                sum = 0;
+                member = 0;
+            }
+            case '}', ']' -> {
+                if (depth > 0) {
+                    member = Hash64.of(outer[--depth], value());
+                    sum = outer[--depth];
+                }
+            }
+            case ',' -> {
+                sum += member;
+                member = 0;
+            }
+            case '"' -> textLength = 0;
+            case ' ', '\t', '\n', '\r' -> {} // see Ordering
+            default -> member = Hash64.of(member, next);
+        }
+    }
+
+    private void continueString(byte next) {
+        if (next == '"' && !isEscaped) {
+            member = Hash64.of(member, Hash64.of(Bytes.wrap(Arrays.copyOf(text, textLength))));
+            textLength = -1;
+        } else {
+            isEscaped = next == '\\' && !isEscaped;
+            text = textLength < text.length ? text : Arrays.copyOf(text, 2 * textLength);
+            text[textLength++] = next;
+        }
     }
 }

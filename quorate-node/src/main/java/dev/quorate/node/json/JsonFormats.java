@@ -13,7 +13,6 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.DeserializerFactoryConfig;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
@@ -45,12 +44,17 @@ public final class JsonFormats {
         STATE
     }
 
+    /// @param keepsDerived whether getters without a field are written, because a reader may use
+    ///   them
+    /// @param omitsEmpty whether the output is only for a digest
+    private record Strictness(Use use, boolean keepsDerived, boolean omitsEmpty) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(JsonFormats.class);
 
     private final List<Module> modules;
     private final boolean areFound;
     private final @Nullable ClassPathModules fallback;
-    private final Map<Use, ObjectMapper> strict = new ConcurrentHashMap<>();
+    private final Map<Strictness, ObjectMapper> strict = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> current = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> legacy = new ConcurrentHashMap<>();
 
@@ -78,7 +82,15 @@ public final class JsonFormats {
         ObjectMapper mapper = current.computeIfAbsent(use, this::currentMapper);
         TypeCheck check = TypeCheck.of(mapper, type, name);
         check.warnings().forEach(warning -> LOG.warn("Type may not load back equal: {}", warning));
-        SinceVersions versions = new SinceVersions(mapper, check.version());
+        ObjectMapper content =
+                strictMapper(
+                        new Strictness(use, check.hasUntyped(), /* omitsEmpty= */ use == Use.STATE),
+                        mapper);
+        var versions =
+                new JsonCodec.Evolution(
+                        new SinceVersions(mapper, check.version()),
+                        use == Use.STATE ? check.retiredFields() : check.writtenFields(),
+                        writer(content, type));
         ValueCheck values = check.hasBeans() ? new ValueCheck(mapper) : null;
         // other values may be replies, whose encoding must not fail where earlier releases succeed
         ValueCheck states = use == Use.STATE ? values : null;
@@ -87,7 +99,8 @@ public final class JsonFormats {
                 fallback == null ? _ -> null : fallback.<T>reader(use, type, name);
         ObjectMapper old = legacy.computeIfAbsent(use, this::legacyMapper);
         ObjectMapper exact =
-                strict.computeIfAbsent(use, _ -> strictMapper(use, new BeanShapes(mapper)));
+                strictMapper(
+                        new Strictness(use, check.hasUntyped(), /* omitsEmpty= */ false), mapper);
         Codec<T> older =
                 new JsonCodec<T>(
                         reader(old, type),
@@ -101,7 +114,7 @@ public final class JsonFormats {
         Codec<T> stricter =
                 new JsonCodec<T>(
                         reader(exact, type),
-                        writer(check.hasUntyped() ? mapper : exact, type),
+                        writer(exact, type),
                         versions,
                         older,
                         null,
@@ -127,13 +140,27 @@ public final class JsonFormats {
         return mapper.writerFor(type).withAttribute(CompositeKeys.MAPPER, mapper);
     }
 
-    private ObjectMapper strictMapper(Use use, BeanShapes shapes) {
-        return currentMapper(use)
-                .clearProblemHandlers()
-                .addHandler(new UnknownFieldHandler(shapes, /* isStrict= */ true))
-                .registerModule(
-                        new SimpleModule("quorate-strict")
-                                .setSerializerModifier(new DerivedProperties(shapes)));
+    private ObjectMapper strictMapper(Strictness kind, ObjectMapper plain) {
+        return strict.computeIfAbsent(
+                kind,
+                _ -> {
+                    BeanShapes shapes = new BeanShapes(plain);
+                    ObjectMapper mapper =
+                            currentMapper(kind.use())
+                                    .clearProblemHandlers()
+                                    .addHandler(
+                                            new UnknownFieldHandler(shapes, /* isStrict= */ true));
+                    var writers =
+                            mapper.getSerializerFactory()
+                                    .withSerializerModifier(
+                                            new UnusedProperties(
+                                                    new AbsentValues(plain), kind.omitsEmpty()));
+                    return mapper.setSerializerFactory(
+                            kind.keepsDerived()
+                                    ? writers
+                                    : writers.withSerializerModifier(
+                                            new DerivedProperties(shapes)));
+                });
     }
 
     private ObjectMapper currentMapper(Use use) {

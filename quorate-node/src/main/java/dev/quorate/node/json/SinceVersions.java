@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.service.Since;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,12 +27,14 @@ final class SinceVersions {
 
     private final ObjectMapper mapper;
     private final int newest;
+    private final AbsentValues absent;
     private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 
     /// @param newest the highest version in the declared type
     SinceVersions(ObjectMapper mapper, int newest) {
         this.mapper = mapper;
         this.newest = newest;
+        absent = new AbsentValues(mapper);
     }
 
     int newest() {
@@ -64,18 +65,11 @@ final class SinceVersions {
         int version = shape.version();
         for (Member member : shape.members()) {
             Object content = member.accessor().getValue(value);
-            if (isUsed(content, member.accessor().getRawType())) {
+            if (member.version() == 1 || !absent.isUnused(value, member.accessor())) {
                 version = Math.max(version, Math.max(member.version(), of(content, seen)));
             }
         }
         return version;
-    }
-
-    /// Whether a component has another value than it gets when the JSON lacks it.
-    private static boolean isUsed(@Nullable Object content, Class<?> type) {
-        return content != null
-                && !content.equals(
-                        type.isPrimitive() ? ClassUtil.defaultValue(type) : Optional.empty());
     }
 
     private Shape shapeOf(Class<?> type) {

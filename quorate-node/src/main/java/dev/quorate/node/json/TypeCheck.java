@@ -1,6 +1,8 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -24,6 +26,8 @@ import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.service.Since;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +53,8 @@ final class TypeCheck {
     private int version = 1;
     private boolean hasUntyped;
     private boolean hasBeans;
+    private long writtenFields;
+    private long retiredFields;
 
     private TypeCheck(ObjectMapper mapper, String name) {
         this.mapper = mapper;
@@ -83,6 +89,16 @@ final class TypeCheck {
     /// use any property.
     boolean hasUntyped() {
         return hasUntyped;
+    }
+
+    /// A hash of the names and types of all properties that are written.
+    long writtenFields() {
+        return writtenFields;
+    }
+
+    /// A hash of the former names of removed and renamed properties; 0 if there are none.
+    long retiredFields() {
+        return retiredFields;
     }
 
     /// The highest [Since] anywhere in the type.
@@ -138,7 +154,8 @@ final class TypeCheck {
             }
         }
         JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
-        if (writer instanceof BeanSerializerBase && !type.isAbstract()) {
+        if (writer instanceof BeanSerializerBase bean && !type.isAbstract()) {
+            hashFields(type, bean);
             visitProperties(type, path);
         }
         JsonDeserializer<?> reader = readers.findContextualValueDeserializer(type, null);
@@ -163,6 +180,27 @@ final class TypeCheck {
             throw refusal(
                     type, path, "it has no visible properties; use a record, or add @JsonProperty");
         }
+    }
+
+    private void hashFields(JavaType type, BeanSerializerBase writer) {
+        writer.properties()
+                .forEachRemaining(property -> {
+                    Class<?> raw = property.getType().getRawClass();
+                    // the application may rename its classes
+                    String kind = raw.getClassLoader() == null ? raw.getName() : "";
+                    writtenFields += hash(property.getName() + " " + kind);
+                    JsonAlias former = property.getAnnotation(JsonAlias.class);
+                    retiredFields += former == null ? 0 : hash(former.value());
+                });
+        var removed =
+                config.introspectClassAnnotations(type)
+                        .getClassAnnotations()
+                        .get(JsonIgnoreProperties.class);
+        retiredFields += removed == null ? 0 : hash(removed.value());
+    }
+
+    private static long hash(String... names) {
+        return Arrays.stream(names).map(Bytes::utf8).mapToLong(Hash64::of).sum();
     }
 
     private void requireNaturalOrder(JavaType type, String path) {

@@ -16,6 +16,7 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ public final class NodeRegistration {
     private final SupervisedThread thread;
     private volatile String staleStart = "";
     private volatile String refused = "";
+    private volatile BooleanSupplier isAnnounced = () -> false;
 
     public NodeRegistration(
             NodeId self, long bootEpoch, QuorateConfig config, GroupZero groupZero) {
@@ -46,7 +48,9 @@ public final class NodeRegistration {
         thread = new SupervisedThread("quorate-registration", Backoff.DEFAULT, this::run);
     }
 
-    public void start() {
+    /// Starts the thread, which registers only once `isAnnounced` holds.
+    public void start(BooleanSupplier isAnnounced) {
+        this.isAnnounced = isAnnounced;
         thread.start();
     }
 
@@ -95,7 +99,7 @@ public final class NodeRegistration {
         // an outdated view would bring back labels that were changed while this node was down
         MetadataView latest = groupZero.confirmed(CONFIRMATION);
         NodeInfo current = latest == null ? null : latest.topology().node(self);
-        if (current == null || current.incarnation() >= bootEpoch) {
+        if (current == null || current.incarnation() >= bootEpoch || !isAnnounced.getAsBoolean()) {
             return false; // the next attempt sees what has changed
         }
         NodeInfo now = present(current);

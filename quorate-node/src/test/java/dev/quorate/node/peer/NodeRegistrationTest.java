@@ -30,7 +30,7 @@ class NodeRegistrationTest {
         zero.applied(Founding.batch(new ClusterId(1, 2), nodes, 1, 1));
         QuorateConfig config = QuorateConfig.load(directory, Map.of(), Map.of());
         NodeRegistration registration = new NodeRegistration(SELF, 2, config, zero);
-        registration.start();
+        registration.start(() -> true);
         try {
             zero.awaitQuestions();
             assertThat(zero.proposed()).isEmpty();

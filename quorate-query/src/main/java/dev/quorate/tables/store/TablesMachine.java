@@ -12,6 +12,7 @@ import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -347,8 +348,23 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
 
     @Override
     public StateScan scan() {
-        StateScan ofServices = Objects.requireNonNull(services.scan());
+        return scan(ClusterVersion.V4);
+    }
+
+    @Override
+    public StateScan scan(int clusterVersion) {
+        StateScan ofServices = Objects.requireNonNull(services.scan(clusterVersion));
         return freeze().scan(ofServices, index.files().scrub());
+    }
+
+    @Override
+    public long stateFormat() {
+        return services.stateFormat();
+    }
+
+    @Override
+    public long resultFormat(Bytes command) {
+        return TableCommand.isOne(command) ? 0 : services.resultFormat(command);
     }
 
     /// Leaves out the text of a refusal.

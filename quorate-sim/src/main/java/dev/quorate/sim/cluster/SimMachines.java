@@ -50,6 +50,7 @@ final class SimMachines implements StateMachineFactory {
     public StateMachine open(GroupId group) {
         requireSpace();
         StoredMachine machine = stored.computeIfAbsent(group, node.world().machines::create);
+        machine.openedOn(node.id());
         StoredMachine running = machine.runBy(node.storage.build);
         if (running instanceof TransactionalStateMachine able) {
             return running instanceof Viewable<?> viewable
@@ -191,6 +192,21 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public @Nullable StateScan scan() {
             return machine.scan();
+        }
+
+        @Override
+        public @Nullable StateScan scan(int clusterVersion) {
+            return machine.scan(clusterVersion);
+        }
+
+        @Override
+        public long stateFormat() {
+            return machine.stateFormat();
+        }
+
+        @Override
+        public long resultFormat(Bytes command) {
+            return machine.resultFormat(command);
         }
 
         @Override

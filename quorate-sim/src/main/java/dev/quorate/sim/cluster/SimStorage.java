@@ -182,7 +182,8 @@ public final class SimStorage {
 
     /// Small, so that segments can be small, but with room for the founding of a large cluster.
     private int entryBytesMax() {
-        return Math.max(ENTRY_BYTES_MAX, ticket.batchBytes() + 1024);
+        int ofSegment = world.config.shell().segmentBytes() - 2 * ENTRY_BYTES_MAX;
+        return Math.max(Math.max(ENTRY_BYTES_MAX, ofSegment), ticket.batchBytes() + 1024);
     }
 
     private List<StoredReplica> found(Journal journal, ReplicaRecord mine) {

@@ -3,8 +3,11 @@ package dev.quorate.sim.workload;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.TopologyChange;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.ServiceUpgrade;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.TransactionClient;
@@ -16,20 +19,25 @@ import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimScheduler;
 import dev.quorate.sim.StoredMachine;
+import dev.quorate.sim.world.Rollout;
 import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.RequestId;
 import dev.quorate.wire.PeerMessage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +50,26 @@ public final class ServiceNodes implements SimApplication {
 
     private static final long RETRY_NANOS = 30_000_000;
 
+    /// How long a request waits for old nodes; short, because its client sends nothing meanwhile.
+    private static final Duration GATE_WAIT = Duration.ofMillis(100);
+
     private final SimCluster cluster;
+    private final @Nullable Rollout rollout;
     private final World world;
     private final Services services;
     private final TreeMap<NodeId, Running> processes = new TreeMap<>();
+    private final TreeSet<NodeId> ready = new TreeSet<>();
     private long starts;
     private int open;
     private String lastFailure = "none";
 
-    private record Running(SimScheduler scheduler, SteppedNode node, TransactionClient client) {}
+    /// @param gate null without a rollout
+    private record Running(
+            SimScheduler scheduler,
+            SteppedNode node,
+            TransactionClient client,
+            long bootEpoch,
+            @Nullable ServiceUpgrade gate) {}
 
     /// Encodes a result as its number, so that a model needs no codec.
     private static final class Numbered<R extends @Nullable Object> implements Codec<R> {
@@ -68,7 +87,9 @@ public final class ServiceNodes implements SimApplication {
         }
     }
 
-    public ServiceNodes(SimCluster cluster, World world, Services services) {
+    public ServiceNodes(
+            SimCluster cluster, World world, Services services, @Nullable Rollout rollout) {
+        this.rollout = rollout;
         this.cluster = cluster;
         this.world = world;
         this.services = services;
@@ -138,6 +159,59 @@ public final class ServiceNodes implements SimApplication {
                         && rejected.outcome().code() != Outcome.Code.QUERY_FAILED);
     }
 
+    /// Passes a request through the gate of a node, during a rollout.
+    ///
+    /// @param then gets the reason of a rejection; empty if the request may be sent
+    void admit(NodeId id, ServiceUpgrade.Need need, Consumer<String> then) {
+        Running process = Objects.requireNonNull(processes.get(id));
+        CompletableFuture<String> verdict =
+                Objects.requireNonNull(process.gate())
+                        .whenActive(
+                                need,
+                                GATE_WAIT,
+                                _ -> CompletableFuture.completedFuture(""),
+                                Outcome.Rejected::sentence);
+        awaitVerdict(process, verdict, then);
+    }
+
+    private void awaitVerdict(
+            Running process, CompletableFuture<String> verdict, Consumer<String> then) {
+        if (verdict.isDone() || !process.scheduler().isUp()) {
+            then.accept(
+                    verdict.getNow(
+                            "the node has stopped while the request waited for all nodes to support"
+                                    + " it"));
+        } else {
+            cluster.after(RETRY_NANOS, () -> awaitVerdict(process, verdict, then));
+        }
+    }
+
+    /// The nodes on which the clients of a rollout run: those that are up and registered.
+    List<NodeId> readyNodes() {
+        return List.copyOf(ready);
+    }
+
+    /// What a rollout waits for before its next step; empty for nothing.
+    public String unregistered() {
+        return ready.size() == world.config.nodes() ? "" : "only " + ready + " are registered";
+    }
+
+    /// Registers a start after its announcement, as a real node does.
+    private void register(NodeId id, Running process, ServiceUpgrade gate) {
+        NodeInfo known = process.node().metadata().topology().node(id);
+        if (known != null && known.incarnation() == process.bootEpoch()) {
+            ready.add(id);
+            return;
+        }
+        if (known != null
+                && process.node().version() == ClusterVersion.LATEST
+                && gate.isAnnounced()) {
+            cluster.propose(
+                    id, new TopologyChange.Rejoin(known.withIncarnation(process.bootEpoch())));
+        }
+        process.scheduler().after(4 * RETRY_NANOS, () -> register(id, process, gate));
+    }
+
     /// The calls without a result; empty if there are none.
     public String unfinished() {
         return open == 0 ? "" : open + " calls; the last failure: " + lastFailure;
@@ -159,7 +233,14 @@ public final class ServiceNodes implements SimApplication {
                         scheduler::post,
                         ++starts << REQUEST_ID_BITS,
                         List.of());
-        processes.put(id, new Running(scheduler, node, node.newTransactionClient(services)));
+        Services program = rollout == null ? services : rollout.programOf(id);
+        ServiceUpgrade gate = rollout == null ? null : node.startServices(starts, program);
+        Running process =
+                new Running(scheduler, node, node.newTransactionClient(program), starts, gate);
+        processes.put(id, process);
+        if (gate != null) {
+            scheduler.after(RETRY_NANOS, () -> register(id, process, gate));
+        }
         node.accept(new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
     }
 
@@ -173,6 +254,7 @@ public final class ServiceNodes implements SimApplication {
 
     @Override
     public void crashed(NodeId id) {
+        ready.remove(id);
         Objects.requireNonNull(processes.remove(id)).scheduler().crash();
     }
 

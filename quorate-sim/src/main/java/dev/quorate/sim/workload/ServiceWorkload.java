@@ -9,7 +9,9 @@ import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.ServiceUpgrade;
 import dev.quorate.node.Transaction;
+import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
@@ -23,6 +25,7 @@ import dev.quorate.sim.ServiceSimulation.State;
 import dev.quorate.sim.cluster.ClusterInspector;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.world.ApplicationMachine;
+import dev.quorate.sim.world.Rollout;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
@@ -62,6 +65,7 @@ public final class ServiceWorkload implements SimWorkload, State {
     private final ClusterInspector inspector;
     private final RequestClient requests;
     private final Model model;
+    private final @Nullable Rollout rollout;
     private final ServiceNodes application;
     private final Prng random;
     private final TreeMap<Integer, VShardId> open = new TreeMap<>();
@@ -81,6 +85,7 @@ public final class ServiceWorkload implements SimWorkload, State {
         this.application = application;
         this.nodes = nodes;
         this.audit = audit;
+        rollout = audit.rollout();
         this.used = used;
         this.world = world;
         this.inspector = inspector;
@@ -139,6 +144,7 @@ public final class ServiceWorkload implements SimWorkload, State {
             used.add(key.vshard());
         }
         if (watchers.size() < WATCHERS_MAX
+                && (rollout == null || rollout.isShared(key.service()))
                 && !watchers.containsKey(key)
                 && audit.changesOf(key).isEmpty()) {
             SimWatcher watcher =
@@ -153,8 +159,16 @@ public final class ServiceWorkload implements SimWorkload, State {
         world.events.after(
                 pauseNanos,
                 () -> {
-                    if (running) {
-                        model.next(new SimulatedClient(client));
+                    List<NodeId> ready = application.readyNodes();
+                    if (running && rollout != null && ready.isEmpty()) {
+                        think(client);
+                    } else if (running) {
+                        model.next(
+                                new SimulatedClient(
+                                        client,
+                                        rollout == null
+                                                ? nodes.getFirst().id()
+                                                : random.pick(ready)));
                         if (!open.containsKey(client)) {
                             throw new AssertionError("client " + client + " has sent nothing");
                         }
@@ -215,7 +229,9 @@ public final class ServiceWorkload implements SimWorkload, State {
     @Override
     public int check() {
         requireNoFinding();
-        model.check(this);
+        if (rollout == null || rollout.isComplete()) {
+            model.check(this);
+        }
         return 0;
     }
 
@@ -283,8 +299,17 @@ public final class ServiceWorkload implements SimWorkload, State {
     private final class SimulatedClient implements Client {
         private final int number;
 
-        SimulatedClient(int number) {
+        private final NodeId node;
+
+        /// @param node runs the client's program during a rollout
+        SimulatedClient(int number, NodeId node) {
             this.number = number;
+            this.node = node;
+        }
+
+        @Override
+        public boolean isUpgraded() {
+            return rollout == null || rollout.isUpgraded(node);
         }
 
         @Override
@@ -308,14 +333,25 @@ public final class ServiceWorkload implements SimWorkload, State {
                             number,
                             ++lastSequence,
                             SimClock.trueMicros(world.nowNanos()) + WRITE_MICROS_MAX);
-            send(service, key, service.commands().encode(command), null, session, then);
+            Codec<C> codec = rollout == null ? service.commands() : service.commands().strict();
+            admit(
+                    service,
+                    new ServiceRequest(service.name(), key, codec.encode(command)),
+                    codec.versionOf(command),
+                    session,
+                    then);
         }
 
         @Override
         public <C, Q extends @Nullable Object, A extends @Nullable Object> void read(
                 Service<C, Q, A> service, String key, Q query, Consumer<Reply<A>> then) {
-            Bytes encoded = service.queries().encode(query);
-            send(service, key, encoded, ReadLevel.LINEARIZABLE, null, then);
+            Codec<Q> codec = rollout == null ? service.queries() : service.queries().strict();
+            admit(
+                    service,
+                    new ServiceRequest(service.name(), key, codec.encode(query)),
+                    codec.versionOf(query),
+                    null,
+                    then);
         }
 
         @Override
@@ -347,28 +383,75 @@ public final class ServiceWorkload implements SimWorkload, State {
             think(number);
         }
 
-        private <A extends @Nullable Object> void send(
+        /// @param session null for a query
+        private <A extends @Nullable Object> void admit(
                 Service<?, ?, A> service,
-                String key,
-                Bytes payload,
-                @Nullable ReadLevel level,
+                ServiceRequest request,
+                int version,
                 @Nullable SessionKey session,
                 Consumer<Reply<A>> then) {
-            begin(key);
+            begin(request.key());
+            Rollout programs = rollout;
+            if (programs == null) {
+                send(
+                        request,
+                        service.version(),
+                        session,
+                        answer -> end(then, reply(service, answer)));
+                return;
+            }
+            Service<?, ?, ?> hosted = programs.programOf(node).named(service.name());
+            if (hosted == null || hosted.version() < version) {
+                throw new AssertionError(
+                        "the program of this client lacks version %d of %s: choose the operation by Client.isUpgraded()"
+                                .formatted(version, service));
+            }
+            boolean isWrite = session != null;
+            Consumer<Bytes> answered =
+                    answer -> {
+                        // callers and watchers on any node may get it
+                        if (ServiceAnswer.decode(answer)
+                                instanceof ServiceAnswer.Value(Bytes value)) {
+                            programs.requireReadable(
+                                    "reply", service.name(), value, Service::answers);
+                        }
+                        end(then, reply(service, answer));
+                    };
+            application.admit(
+                    node,
+                    new ServiceUpgrade.Need(service.name(), version, isWrite),
+                    rejection -> {
+                        if (!rejection.isEmpty()) {
+                            end(then, new Reply.Refusal<>(rejection));
+                            return;
+                        }
+                        programs.requireReadable(
+                                isWrite ? "command" : "query",
+                                service.name(),
+                                request.payload(),
+                                reader ->
+                                        isWrite
+                                                ? reader.commands().strict()
+                                                : reader.queries().strict());
+                        send(request, version, session, answered);
+                    });
+        }
+
+        private void send(
+                ServiceRequest request,
+                int version,
+                @Nullable SessionKey session,
+                Consumer<Bytes> then) {
             requests.sendUntilAnswered(
                     new SimulatedOperation(
-                            () -> requests.groupOf(vshardOf(key).value()),
-                            new ServiceRequest(service.name(), key, payload)
-                                    .encode(
-                                            clusterVersion < ClusterVersion.V4
-                                                    ? ServiceRequest.UNVERSIONED
-                                                    : DataVersion.of(
-                                                            service.version(), clusterVersion)),
-                            level,
+                            () -> requests.groupOf(vshardOf(request.key()).value()),
+                            request.encode(
+                                    clusterVersion < ClusterVersion.V4
+                                            ? ServiceRequest.UNVERSIONED
+                                            : DataVersion.of(version, clusterVersion)),
+                            session == null ? ReadLevel.LINEARIZABLE : null,
                             session,
-                            answer -> {
-                                end(then, reply(service, answer));
-                            }));
+                            then));
         }
     }
 }

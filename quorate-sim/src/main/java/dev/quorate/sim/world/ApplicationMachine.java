@@ -8,12 +8,14 @@ import dev.quorate.api.StateScan;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.service.Services;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
@@ -28,6 +30,7 @@ public final class ApplicationMachine
         implements StoredMachine, TransactionalStateMachine, MaskedReader {
     private final ServiceAudit audit;
     private final GroupId group;
+    private Services program;
     private TransactionalStateMachine live;
     private byte @Nullable [] saved;
     private long savedIndex;
@@ -35,20 +38,22 @@ public final class ApplicationMachine
     private LockedSlots locks;
 
     public ApplicationMachine(ServiceAudit audit, GroupId group) {
-        this(audit, group, null, 0);
+        this(audit, audit.services(), group, null, 0);
     }
 
     private ApplicationMachine(
-            ServiceAudit audit, GroupId group, byte @Nullable [] saved, long savedIndex) {
+            ServiceAudit audit,
+            Services program,
+            GroupId group,
+            byte @Nullable [] saved,
+            long savedIndex) {
         this.audit = audit;
         this.group = group;
         this.saved = saved;
         this.savedIndex = savedIndex;
         appliedIndex = savedIndex;
-        live = audit.open(group);
-        if (saved != null) {
-            live.restore(savedIndex, new ByteArrayInputStream(saved)::read);
-        }
+        this.program = program;
+        live = audit.open(program, group, saved);
         locks = new LockedSlots(live.remembered());
     }
 
@@ -57,7 +62,20 @@ public final class ApplicationMachine
         return !locks.slots().isEmpty();
     }
 
-    private byte[] snapshot() {
+    Services program() {
+        return program;
+    }
+
+    @Override
+    public void openedOn(NodeId node) {
+        Services installed = audit.programOf(node);
+        if (!installed.equals(program)) {
+            live = audit.open(installed, group, saved);
+            program = installed;
+        }
+    }
+
+    byte[] snapshot() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try (Checkpoint state = live.checkpoint()) {
             state.verify();
@@ -76,12 +94,12 @@ public final class ApplicationMachine
 
     @Override
     public StoredMachine copy() {
-        return new ApplicationMachine(audit, group, saved, savedIndex);
+        return new ApplicationMachine(audit, program, group, saved, savedIndex);
     }
 
     @Override
     public Copy copy(VShardId vshard) {
-        audit.moves(group, live, vshard);
+        audit.moves(program, group, live, vshard);
         return live.copy(vshard);
     }
 
@@ -92,7 +110,7 @@ public final class ApplicationMachine
 
     @Override
     public long stateHash() {
-        return hash(Bytes.wrap(snapshot()));
+        return audit.hash(Bytes.wrap(snapshot()));
     }
 
     /// Hash of the states and kept results in a snapshot (`docs/formats/service.md`). It leaves out
@@ -134,7 +152,7 @@ public final class ApplicationMachine
                 locks.apply(step, command.stampMicros());
                 audit.stored(step);
             }
-            audit.applied(group, live, command, results.getLast());
+            audit.applied(group, this, command, results.getLast());
         }
         appliedIndex = commands.getLast().index();
         return results;
@@ -168,6 +186,21 @@ public final class ApplicationMachine
     @Override
     public @Nullable StateScan scan() {
         return live.scan();
+    }
+
+    @Override
+    public @Nullable StateScan scan(int clusterVersion) {
+        return live.scan(clusterVersion);
+    }
+
+    @Override
+    public long stateFormat() {
+        return live.stateFormat();
+    }
+
+    @Override
+    public long resultFormat(Bytes command) {
+        return live.resultFormat(command);
     }
 
     @Override
@@ -250,7 +283,7 @@ public final class ApplicationMachine
     @Override
     public void destroy() {
         live.destroy();
-        live = audit.open(group);
+        live = audit.open(program, group, null);
         saved = null;
         savedIndex = 0;
         locks = new LockedSlots(List.of());
@@ -261,7 +294,7 @@ public final class ApplicationMachine
     public void flush() {
         if (hasToLose()) {
             saved = snapshot();
-            audit.saved(group, live, saved);
+            audit.saved(group, this, saved);
             savedIndex = appliedIndex;
         }
     }

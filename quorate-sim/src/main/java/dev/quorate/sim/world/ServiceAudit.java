@@ -11,13 +11,16 @@ import dev.quorate.api.UnloadableState;
 import dev.quorate.service.ChangeReport;
 import dev.quorate.service.ChangedByLoad;
 import dev.quorate.service.ChangesQuery;
+import dev.quorate.service.OpaqueServices;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.Services;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
@@ -57,6 +60,7 @@ public final class ServiceAudit {
 
     private final Services services;
     private final boolean comparesEveryEntry;
+    private final @Nullable Rollout rollout;
     private final Map<Place, Map<String, Bytes>> states = new HashMap<>();
     private final Map<Key, TreeSet<Long>> changes = new HashMap<>();
     private final Set<String> dropping = new HashSet<>();
@@ -64,12 +68,69 @@ public final class ServiceAudit {
 
     /// @param comparesEveryEntry slow: for a run that is known to fail
     public ServiceAudit(Services services, boolean comparesEveryEntry) {
+        this(services, comparesEveryEntry, null);
+    }
+
+    /// @param services those of the new program
+    /// @param rollout null if all nodes always run that one
+    public ServiceAudit(Services services, boolean comparesEveryEntry, @Nullable Rollout rollout) {
+        this.rollout = rollout;
         this.services = services;
         this.comparesEveryEntry = comparesEveryEntry;
     }
 
-    TransactionalStateMachine open(GroupId group) {
-        return (TransactionalStateMachine) services.open(group);
+    public @Nullable Rollout rollout() {
+        return rollout;
+    }
+
+    Services services() {
+        return services;
+    }
+
+    /// What a node hosts now.
+    public Services programOf(NodeId node) {
+        return rollout == null ? services : rollout.programOf(node);
+    }
+
+    /// Opens a machine of a program.
+    ///
+    /// @param saved null for an empty one
+    TransactionalStateMachine open(Services program, GroupId group, byte @Nullable [] saved) {
+        TransactionalStateMachine machine = (TransactionalStateMachine) program.open(group);
+        try {
+            if (saved != null) {
+                machine.restore(0, new ByteArrayInputStream(saved)::read);
+            }
+        } catch (RuntimeException failure) {
+            if (rollout != null) {
+                found(
+                        "%s cannot load a saved state: %s"
+                                .formatted(rollout.nameOf(program), failure.getMessage()));
+            }
+            throw failure;
+        }
+        return machine;
+    }
+
+    /// The hash by which saved states are compared.
+    public long hash(Bytes snapshot) {
+        return rollout == null
+                ? ApplicationMachine.hash(snapshot)
+                : upgradedDigests(snapshot.toByteArray()).hashCode();
+    }
+
+    /// Two programs write different bytes, so their states are compared as the new one reads them.
+    private Map<String, Bytes> upgradedDigests(byte[] snapshot) {
+        try (StateMachine loaded = open(services, new GroupId(1), snapshot)) {
+            return digestsOf(Objects.requireNonNull(loaded.scan(ClusterVersion.LATEST)), null);
+        }
+    }
+
+    private static String describe(Command entry) {
+        if (!OpaqueServices.isCommand(entry.command())) {
+            return "a timer, move or transaction";
+        }
+        return "the command " + Rollout.quote(ServiceRequest.decode(entry.command()).payload());
     }
 
     /// The first violation; empty if there was none. It is not thrown, because a lane would catch
@@ -101,8 +162,8 @@ public final class ServiceAudit {
         }
     }
 
-    void applied(GroupId group, StateMachine machine, Command command, Bytes result) {
-        services.versions().keySet().stream()
+    void applied(GroupId group, ApplicationMachine machine, Command command, Bytes result) {
+        machine.program().versions().keySet().stream()
                 .filter(service -> hasDropped(machine, service))
                 .forEach(dropping::add);
         if (!result.isEmpty() && ServiceAnswer.decode(result) instanceof ServiceAnswer.Value) {
@@ -110,12 +171,22 @@ public final class ServiceAudit {
             changesOf(new Key(request.service(), request.key())).add(command.stampMicros());
         }
         if (comparesEveryEntry && finding.isEmpty()) {
-            Map<String, Bytes> own = digests(machine, null);
+            if (rollout != null) {
+                requireLoadable(group, machine.snapshot());
+            }
+            Map<String, Bytes> own =
+                    rollout == null ? digests(machine, null) : upgradedDigests(machine.snapshot());
             compare(
                     states.computeIfAbsent(new Place(group, command.index()), _ -> own),
                     own,
-                    "differs between replicas after entry %d of %s: apply or wake is not deterministic, or a query changes the state"
-                            .formatted(command.index(), group));
+                    "differs between replicas after entry %d of %s, %s: %sapply or wake is not deterministic, or a query changes the state"
+                            .formatted(
+                                    command.index(),
+                                    group,
+                                    describe(command),
+                                    rollout == null
+                                            ? ""
+                                            : "the two programs apply it differently, "));
         }
     }
 
@@ -154,10 +225,16 @@ public final class ServiceAudit {
         return result;
     }
 
+    private void requireLoadable(GroupId group, byte[] snapshot) {
+        if (rollout != null) {
+            rollout.programs().forEach(program -> open(program, group, snapshot).close());
+        }
+    }
+
     /// Checks that a saved state loads back equal.
-    void saved(GroupId group, StateMachine machine, byte[] snapshot) {
-        try (StateMachine loaded = open(group)) {
-            loaded.restore(0, new ByteArrayInputStream(snapshot)::read);
+    void saved(GroupId group, ApplicationMachine machine, byte[] snapshot) {
+        requireLoadable(group, snapshot);
+        try (StateMachine loaded = open(machine.program(), group, snapshot)) {
             compare(
                     digests(machine, null),
                     digests(loaded, null),
@@ -180,9 +257,9 @@ public final class ServiceAudit {
     }
 
     /// Checks that the keys of a vShard can be added to another state, and removed again.
-    void moves(GroupId group, ShardedStateMachine machine, VShardId vshard) {
+    void moves(Services program, GroupId group, ShardedStateMachine machine, VShardId vshard) {
         Map<String, Bytes> before = digests(machine, vshard);
-        try (ShardedStateMachine target = open(group);
+        try (ShardedStateMachine target = open(program, group, null);
                 ShardedStateMachine.Copy copy = machine.copy(vshard)) {
             Map<String, Bytes> empty = digests(target, vshard);
             target.apply(

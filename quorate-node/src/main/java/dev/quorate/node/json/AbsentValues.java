@@ -1,0 +1,128 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.impl.PropertyBasedCreator;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.service.Since;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a [Since] property has the value that it gets when the JSON lacks it. The class
+/// may supply that value, so an instance is created without the property. Thread-safe.
+final class AbsentValues {
+    /// @param creator null if the class has a reader of its own
+    private record Shape(
+            @Nullable ValueInstantiator creator,
+            List<SettableBeanProperty> parameters,
+            Map<String, AnnotatedMember> accessors) {}
+
+    private final ObjectMapper mapper;
+    private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+
+    AbsentValues(ObjectMapper mapper) {
+        this.mapper = mapper;
+    }
+
+    /// Whether a program without the property loses nothing of this bean.
+    boolean isUnused(Object bean, AnnotatedMember property) {
+        Object value = property.getValue(bean);
+        Object without = copy(bean, other -> other.getMember().equals(property.getMember()));
+        // the defaults of added properties may depend on each other
+        Object older = copy(bean, other -> versionOf(other) >= versionOf(property));
+        if (without == null || older == null) {
+            Class<?> type = property.getRawType();
+            return value == null
+                    || value.equals(
+                            type.isPrimitive() ? ClassUtil.defaultValue(type) : Optional.empty());
+        }
+        // Jackson reads a null Optional as an empty one
+        Object read =
+                value == null
+                                && property.getRawType() == Optional.class
+                                && property.getValue(without) != null
+                        ? Optional.empty()
+                        : value;
+        return isSame(read, property.getValue(without)) && isSame(read, property.getValue(older));
+    }
+
+    private static boolean isSame(@Nullable Object value, @Nullable Object absent) {
+        return Objects.deepEquals(value, absent)
+                || (absent == null && Optional.empty().equals(value));
+    }
+
+    static int versionOf(AnnotatedMember property) {
+        return SinceVersions.valueOf(property.getAnnotation(Since.class));
+    }
+
+    /// The bean as its constructor creates it without some properties; null if that is not
+    /// possible.
+    private @Nullable Object copy(Object bean, Predicate<AnnotatedMember> isAbsent) {
+        Shape shape = shapes.computeIfAbsent(bean.getClass(), this::shapeOf);
+        ValueInstantiator creator = shape.creator();
+        if (creator == null) {
+            return null;
+        }
+        var context =
+                ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                        .createDummyInstance(mapper.getDeserializationConfig());
+        try {
+            var all = shape.parameters().toArray(SettableBeanProperty[]::new);
+            var arguments =
+                    PropertyBasedCreator.construct(
+                                    context, creator, all, /* caseInsensitive= */ false)
+                            .startBuilding(null, context, null);
+            for (SettableBeanProperty parameter : shape.parameters()) {
+                AnnotatedMember accessor = shape.accessors().get(parameter.getName());
+                if (accessor != null && !isAbsent.test(accessor)) {
+                    arguments.assignParameter(parameter, accessor.getValue(bean));
+                }
+            }
+            Object copy =
+                    creator.canCreateFromObjectWith()
+                            ? creator.createFromObjectWith(context, all, arguments)
+                            : creator.createUsingDefault(context);
+            return bean.getClass().isInstance(copy) ? copy : null;
+        } catch (IOException | RuntimeException _) {
+            return null;
+        }
+    }
+
+    private Shape shapeOf(Class<?> raw) {
+        JavaType type = mapper.constructType(raw);
+        var reader = new BeanShapes(mapper).reader(type);
+        if (reader == null) {
+            return new Shape(null, List.of(), Map.of());
+        }
+        List<SettableBeanProperty> parameters = new ArrayList<>();
+        reader.creatorProperties().forEachRemaining(parameters::add);
+        Map<String, AnnotatedMember> accessors = new HashMap<>();
+        for (var property : mapper.getSerializationConfig().introspect(type).findProperties()) {
+            AnnotatedMember accessor = property.getAccessor();
+            if (accessor != null) {
+                accessor.fixAccess(/* force= */ true);
+                accessors.put(property.getName(), accessor);
+            }
+        }
+        return new Shape(
+                reader.getValueInstantiator(),
+                parameters.stream()
+                        .distinct()
+                        .sorted(Comparator.comparingInt(SettableBeanProperty::getCreatorIndex))
+                        .toList(),
+                accessors);
+    }
+}

@@ -26,6 +26,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed"}) > 0
         for: 5m
         annotations: {summary: "The application's code keeps failing: run quorate health"}
+      - alert: QuorateServiceMemory
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"service-memory"}) > 0
+        for: 1m
+        annotations: {summary: "A service approaches or exceeds its memory budget: run quorate health"}
       - alert: QuorateBackups
         expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
         for: 5m

@@ -100,6 +100,7 @@ final class Reports {
                 quorate.checks().overview().groups(),
                 quorate.transactionStatus(),
                 quorate.queries().status(),
+                quorate.serviceSizes(),
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));

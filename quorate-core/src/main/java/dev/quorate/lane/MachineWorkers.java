@@ -1,13 +1,16 @@
 package dev.quorate.lane;
 
+import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.types.GroupId;
+import java.util.function.BiConsumer;
 
 /// Creates the workers of a node's state machines, one per group, and holds what they share.
 /// Thread-safe.
 public final class MachineWorkers {
     final StateMachineFactory factory;
+    volatile BiConsumer<GroupId, StateMachine> opened = (_, _) -> {};
     final SnapshotExchange snapshots;
     final StateStore states;
     final CheckResources checks;
@@ -54,5 +57,10 @@ public final class MachineWorkers {
         double share = (Long.reverse(group.value()) >>> 48) / 65_536.0;
         long leadNanos = (long) ((double) flushEveryNanos * (0.05 + 0.45 * share));
         return new StateMachineWorker(this, flushEveryNanos, firstFlushNanos, leadNanos);
+    }
+
+    /// Sets a listener that gets each new machine on its lane, before a saved state is loaded.
+    public void onOpen(BiConsumer<GroupId, StateMachine> listener) {
+        opened = listener;
     }
 }

@@ -47,6 +47,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private static final long FULL_RETRY_NANOS = 200_000_000;
 
     private final StateMachineFactory factory;
+    private final BiConsumer<GroupId, StateMachine> onOpen;
     private final SnapshotExchange snapshots;
     private final StateStore states;
     private final Completions completions;
@@ -80,6 +81,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     StateMachineWorker(
             MachineWorkers node, long flushEveryNanos, long firstFlushNanos, long leadNanos) {
         factory = node.factory;
+        onOpen = node.opened;
         snapshots = node.snapshots;
         states = node.states;
         completions = node.completions;
@@ -331,6 +333,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             throw new IllegalStateException("the state machine factory returned null");
         }
         created.logTo(code.in(group));
+        onOpen.accept(group, created);
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }

@@ -1,7 +1,10 @@
 package dev.quorate.service;
 
+import dev.quorate.api.StateMachine.SnapshotReader;
+import dev.quorate.api.StateMachine.SnapshotWriter;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values of one type to bytes and back.
@@ -21,6 +24,24 @@ public interface Codec<T extends @Nullable Object> {
     ///
     /// @throws IllegalArgumentException if these bytes are not an encoded value
     T decode(Bytes encoded);
+
+    /// Writes the bytes of [#encode] piece by piece. A codec of large states should override it,
+    /// together with [#decodeFrom] and [#digestFrom].
+    default void encodeTo(T value, SnapshotWriter out) {
+        StateStreams.write(encode(value), out);
+    }
+
+    /// Like [#decode].
+    ///
+    /// @param source gives a new reader of the same bytes at each call
+    default T decodeFrom(Supplier<SnapshotReader> source) {
+        return decode(StateStreams.readAll(source.get()));
+    }
+
+    /// Like [#digest].
+    default long digestFrom(SnapshotReader in) {
+        return digest(StateStreams.readAll(in));
+    }
 
     /// The digest by which replicas compare an encoded answer or state. Override it if equal values
     /// can have different bytes, as the elements of a hash table do.

@@ -16,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class HostedService {
 
     /// In the version field of a saved state: a [ServiceTimer] follows.
     private static final int HAS_TIMER = 1 << 31;
+
+    /// In the same field: a program without the service may drop the saved state.
+    private static final int UNUSED = 1 << 29;
 
     private TypedState<?, ?, ?, ?> state;
     private final ServiceTimer timer = new ServiceTimer();
@@ -44,6 +49,12 @@ final class HostedService {
 
     // log time of the first command after the index was last used; 0 before that command
     private long indexIdleMicros;
+
+    // whether a move has shown that all nodes understand UNUSED
+    private boolean mayMarkUnused;
+    private long heapBytes;
+    private boolean isMeasured;
+
     private long silentUntilMicros;
     private long failures;
     private List<StackTraceElement> lastOrigin = List.of();
@@ -191,6 +202,7 @@ final class HostedService {
         }
         Collection<String> due = state.state().keysDue(stampMicros);
         List<String> keys = due == null ? null : List.copyOf(due);
+        isMeasured = false;
         state.state().wake(stampMicros);
         if (keyIndex != null) {
             keyIndex.touchAny();
@@ -286,8 +298,7 @@ final class HostedService {
         if (foreign.isEmpty() && parked.isEmpty()) {
             return state;
         }
-        TypedState<?, ?, ?, ?> copy = state.empty();
-        copy.load(state.save());
+        TypedState<?, ?, ?, ?> copy = state.copy(null, Spool::inMemory);
         foreign.forEach(copy::remove);
         parked.in(mask).forEach(copy::replace);
         return copy;
@@ -362,8 +373,24 @@ final class HostedService {
                 && state.digest(null) == state.empty().digest(null);
     }
 
-    Bytes save() {
-        BytesWriter out = new BytesWriter().bytes(state.save()).i64(history.recent().begins());
+    static boolean isMarkedUnused(SavedService saved) {
+        BytesReader in = new BytesReader(saved.rest());
+        in.i64();
+        var _ = ChangeReport.read(in);
+        return in.hasMore() && (in.i32() & UNUSED) != 0;
+    }
+
+    /// Null if a new instance has the same content.
+    @Nullable SavedService save(Supplier<Spool> spools) {
+        if (version == ServiceRequest.UNVERSIONED && history.recent().begins() == 0 && isUnused()) {
+            return null;
+        }
+        Bytes rest = saveRest();
+        return new SavedService(state.spool(null, spools), rest);
+    }
+
+    private Bytes saveRest() {
+        BytesWriter out = new BytesWriter().i64(history.recent().begins());
         List<Change> changes = history.recent().kept(0);
         if (version == ServiceRequest.UNVERSIONED) {
             ChangeReport.write(commandsOf(changes), out);
@@ -372,7 +399,7 @@ final class HostedService {
             if (DataVersion.isStrict(version) && timer.isStalled()) {
                 timer.write(out.i32(version | HAS_TIMER));
             } else {
-                out.i32(version);
+                out.i32(mayMarkUnused && isUnused() ? version | UNUSED : version);
             }
             history.writeRest(out);
             parked.write(out);
@@ -380,14 +407,14 @@ final class HostedService {
         return out.finish();
     }
 
-    void load(Bytes saved) {
-        BytesReader in = new BytesReader(saved);
-        Bytes content = in.bytes();
+    void load(SavedService saved) {
+        BytesReader in = new BytesReader(saved.rest());
         long begins = in.i64();
         List<Change> changes = ChangeReport.read(in);
         if (in.hasMore()) {
             int field = in.i32();
-            raiseVersion(field & ~HAS_TIMER, "the saved state");
+            mayMarkUnused = (field & UNUSED) != 0;
+            raiseVersion(field & ~(HAS_TIMER | UNUSED), "the saved state");
             if ((field & HAS_TIMER) != 0) {
                 timer.read(in);
             }
@@ -398,13 +425,23 @@ final class HostedService {
         }
         in.end();
         changes.forEach(history.recent()::add);
-        state.load(content);
+        state.load(saved.content());
     }
 
     /// Loads a saved state into this empty one, and checks that nothing has changed.
-    void loadVerified(Bytes saved) {
+    void loadVerified(SavedService saved, Supplier<Spool> spools) {
         load(saved);
-        state.requireSaves(new BytesReader(saved).bytes());
+        state.requireSaves(saved.content(), spools);
+    }
+
+    /// The size of the state; the last known one if `save` fails, which the next save reports.
+    long heapBytes(ToLongFunction<@Nullable Object> meter, UserCode code) {
+        if (!isMeasured) {
+            isMeasured = true;
+            heapBytes =
+                    code.call(place, () -> meter.applyAsLong(state.state().save()), _ -> heapBytes);
+        }
+        return heapBytes;
     }
 
     private void include(int needed) {
@@ -441,6 +478,7 @@ final class HostedService {
     }
 
     private void touch(String key) {
+        isMeasured = false;
         if (keyIndex != null) {
             keyIndex.touch(key);
             keyIndex = keyIndex.isBloated() ? null : keyIndex;
@@ -451,7 +489,9 @@ final class HostedService {
         return history.export(vshard, move);
     }
 
-    void receiveChanges(Bytes part, Command entry) {
+    /// @param isVersionFive whether the move belongs to cluster version 5 or later
+    void receiveChanges(Bytes part, Command entry, boolean isVersionFive) {
+        mayMarkUnused |= isVersionFive;
         include(1);
         VShardId arriving = history.receive(part, entry.index());
         if (arriving != null) {
@@ -469,6 +509,7 @@ final class HostedService {
 
     /// Loads a state from a backup into this empty one.
     void loadWhole(Bytes saved) {
+        isMeasured = false;
         state.load(saved);
         keyIndex = null;
     }
@@ -480,6 +521,7 @@ final class HostedService {
         unlock(SlotSet.ofVShards(List.of(vshard)));
         keyIndex().keys(vshard).forEach(state::remove);
         keyIndex().clear(vshard);
+        isMeasured = false;
         history.removed(vshard, entry.index());
         history.recent().add(EventKind.LEFT.ofShard(vshard, entry.index(), entry.stampMicros()));
     }

@@ -27,6 +27,9 @@ final class ServiceCopy {
     private static final int CHANGES = 3;
     private static final int WHOLE = 4;
 
+    /// Replaces [#CHANGES] from cluster version 5 on.
+    private static final int CHANGES_V5 = 5;
+
     /// Keys in a piece of a move's first pass. Commands wait for one piece of each running move,
     /// and a small key costs far more time than its bytes suggest.
     private static final int PIECE_KEYS_MAX = 64;
@@ -47,6 +50,7 @@ final class ServiceCopy {
     private int sentVersion = ServiceRequest.UNVERSIONED;
     private boolean isLegacy;
     private boolean isMove;
+    private int changesKind = CHANGES;
     private KeyHistory.@Nullable Export changes;
 
     ServiceCopy(HostedService service, VShardId vshard) {
@@ -58,6 +62,7 @@ final class ServiceCopy {
 
     void belongsTo(Move move) {
         isMove = true;
+        changesKind = move.clusterVersion() < ClusterVersion.V5 ? CHANGES : CHANGES_V5;
         isLegacy = move.clusterVersion() < ClusterVersion.V4;
         changes = isLegacy ? null : service.exportChanges(vshard, move);
     }
@@ -139,7 +144,7 @@ final class ServiceCopy {
     void writeChanges(BytesWriter out, boolean isLast) {
         Bytes part = changes == null ? Bytes.EMPTY : changes.next(isLast);
         if (!part.isEmpty()) {
-            head(out, "", CHANGES).bytes(part);
+            head(out, "", changesKind).bytes(part);
         }
     }
 
@@ -164,10 +169,11 @@ final class ServiceCopy {
     static boolean skip(BytesReader in) {
         in.text();
         int kind = in.u8();
-        if (kind == CHANGES) {
+        boolean isChanges = kind == CHANGES || kind == CHANGES_V5;
+        if (isChanges) {
             in.bytes();
         }
-        return kind == CHANGES;
+        return isChanges;
     }
 
     /// Stores a record of a piece, whose name of the service was read already.
@@ -182,7 +188,8 @@ final class ServiceCopy {
                 service.raiseVersion(in.i32(), "a restored state");
                 service.loadWhole(in.bytes());
             }
-            case CHANGES -> service.receiveChanges(in.bytes(), entry);
+            case CHANGES, CHANGES_V5 ->
+                    service.receiveChanges(in.bytes(), entry, kind == CHANGES_V5);
             default -> throw new UnknownCommand("a piece of a vShard has a record of kind " + kind);
         }
     }

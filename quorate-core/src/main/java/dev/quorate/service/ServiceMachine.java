@@ -22,15 +22,15 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of a group that hosts services. It keeps everything in memory; the node saves
 /// it ([dev.quorate.lane.StateStore]).
-final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
-    private static final int FORMAT = 1;
-    private static final int PIECE_BYTES = 1 << 16;
+final class ServiceMachine implements TransactionalStateMachine, MaskedReader, ServiceHeap {
 
     /// The first byte of [#transacting], which is not in logs.
     private static final byte STEP = (byte) 0xFC;
@@ -39,10 +39,13 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     private final TreeMap<String, HostedService> services = new TreeMap<>();
 
     /// Saved states of services that this program does not host: kept for when it does again.
-    private final TreeMap<String, Bytes> others = new TreeMap<>();
+    private final TreeMap<String, SavedService> others = new TreeMap<>();
 
     private final Map<Bytes, Bytes> remembered = new LinkedHashMap<>();
     private final ServiceShards shards = new ServiceShards(services);
+    private Supplier<Spool> spools = Spool::inMemory;
+    private long unmeasuredBytes;
+    private boolean isClosed;
     private UserCode code = UserCode.UNREPORTED;
     private LockedSlots locks = new LockedSlots(List.of());
 
@@ -55,6 +58,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     private void begin() {
         hosted.forEach(service -> services.put(service.name(), service.create()));
         others.clear();
+        unmeasuredBytes = Integer.MAX_VALUE;
         remembered.clear();
         locks = new LockedSlots(List.of());
     }
@@ -75,6 +79,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         List<Bytes> results = new ArrayList<>(commands.size());
         for (Command command : commands) {
             command.forget().forEach(remembered::remove);
+            unmeasuredBytes += 1L + command.command().length();
             Bytes result = Bytes.EMPTY;
             if (command.command().isEmpty()) {
                 if (!isInSnapshot()) {
@@ -174,6 +179,12 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
 
     @Override
     public Bytes query(Bytes query, QueryContext context) {
+        if (GrowthQuery.isOne(query)) {
+            GrowthQuery asked = GrowthQuery.decode(query);
+            return asked.grows(hosted(ServiceRequest.serviceOf(asked.command())), context, spools)
+                    ? GrowthQuery.GROWS
+                    : Bytes.EMPTY;
+        }
         if (KeyFetch.isOne(query)) {
             return fetch(KeyFetch.decode(query), context.appliedIndex()).encode();
         }
@@ -356,7 +367,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
 
     @Override
     public StateExport openExport() {
-        return new ServicesExport(hosted, services);
+        return new ServicesExport(hosted, services, spools);
     }
 
     @Override
@@ -367,30 +378,51 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
     // ---- saved states ---------------------------------------------------------------------------
 
     @Override
+    public void spoolTo(Supplier<Spool> source) {
+        spools = source;
+    }
+
+    @Override
+    public long unmeasuredBytes() {
+        return unmeasuredBytes;
+    }
+
+    @Override
+    public Map<String, Long> measure(ToLongFunction<@Nullable Object> meter) {
+        unmeasuredBytes = 0;
+        Map<String, Long> sizes = new TreeMap<>();
+        if (!isClosed) {
+            services.forEach((name, service) -> sizes.put(name, service.heapBytes(meter, code)));
+        }
+        return sizes;
+    }
+
+    /// A codec that does not stream also needs arrays with the encoded state.
+    @Override
+    public int copiesPerSave() {
+        return hosted.stream().allMatch(Service::isStreamed) ? 1 : 4;
+    }
+
+    @Override
     public Checkpoint checkpoint() {
-        List<Bytes> parts = new ArrayList<>();
-        TreeMap<String, Bytes> states = new TreeMap<>(others);
+        SavedServices saved = new SavedServices(hosted, spools);
+        saved.states().putAll(others);
         for (HostedService service : services.values()) {
             String name = service.state().name();
             try {
-                states.put(name, service.save());
+                SavedService state = service.save(spools);
+                if (state != null) {
+                    saved.states().put(name, state);
+                }
             } catch (Throwable failure) {
+                saved.close();
                 return new Unwritable(
                         new UnloadableState(
                                 "service " + name + " cannot encode its state", failure));
             }
         }
-        parts.add(new BytesWriter().u8(FORMAT).i32(states.size()).finish());
-        states.forEach((name, state) -> {
-            parts.add(new BytesWriter().text(name).i32(state.length()).finish());
-            parts.add(state);
-        });
-        List<Bytes> results = new ArrayList<>(2 * remembered.size());
-        remembered.forEach((name, result) -> {
-            results.add(name);
-            results.add(result);
-        });
-        return new Frozen(parts, results, hosted, states);
+        remembered.forEach(saved::addResult);
+        return saved;
     }
 
     /// Fails only the save or snapshot: the replica and its other services continue.
@@ -411,106 +443,24 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
         }
     }
 
-    /// The encoded state.
-    private static final class Frozen implements Checkpoint {
-        private final List<Bytes> parts;
-        private final List<Bytes> results;
-        private final Collection<Service<?, ?, ?>> hosted;
-        private final Map<String, Bytes> states;
-        private boolean isVerified;
-
-        /// @param results names and kept results, alternating; encoded off the lane, as there may
-        ///   be millions
-        /// @param states those of the parts that belong to a service, by its name
-        Frozen(
-                List<Bytes> parts,
-                List<Bytes> results,
-                Collection<Service<?, ?, ?>> hosted,
-                Map<String, Bytes> states) {
-            this.parts = parts;
-            this.results = results;
-            this.hosted = hosted;
-            this.states = states;
-        }
-
-        /// Loads each state into a new instance, which is then dropped.
-        @Override
-        public void verify() {
-            for (Service<?, ?, ?> service : hosted) {
-                try {
-                    service.create()
-                            .loadVerified(Objects.requireNonNull(states.get(service.name())));
-                } catch (Throwable failure) {
-                    throw new UnloadableState(service + " cannot load what it has saved", failure);
-                }
-            }
-            isVerified = true;
-        }
-
-        @Override
-        public void writeTo(SnapshotWriter out) {
-            if (!isVerified) {
-                verify(); // a snapshot must not give another replica a different state
-            }
-            parts.forEach(part -> write(part, out));
-            BytesWriter piece = new BytesWriter().i32(results.size() / 2);
-            for (Bytes next : results) {
-                if (piece.length() >= PIECE_BYTES) {
-                    write(piece.finish(), out);
-                    piece = new BytesWriter();
-                }
-                piece.bytes(next);
-            }
-            write(piece.finish(), out);
-        }
-
-        private static void write(Bytes part, SnapshotWriter out) {
-            byte[] bytes = part.toByteArray();
-            for (int at = 0; at < bytes.length; at += PIECE_BYTES) {
-                out.write(bytes, at, Math.min(PIECE_BYTES, bytes.length - at));
-            }
-        }
-
-        @Override
-        public void close() {
-            // memory only
-        }
-    }
-
     @Override
     public void restore(long index, SnapshotReader in) {
-        BytesReader all = new BytesReader(readAll(in));
-        int format = all.u8();
-        if (format != FORMAT) {
-            throw new MalformedBytes("a saved state of services in format " + format);
+        try (SavedServices saved = new SavedServices(hosted, spools)) {
+            saved.readFrom(in);
+            begin();
+            saved.states().forEach(this::load);
+            saved.forEachResult(remembered::put);
         }
-        begin();
-        for (int left = all.count(8); left > 0; left--) {
-            String name = all.text();
-            Bytes state = all.bytes();
-            HostedService service = services.get(name);
-            if (service == null) {
-                others.put(name, state);
-            } else {
-                service.load(state);
-            }
-        }
-        for (int left = all.count(8); left > 0; left--) {
-            remembered.put(all.bytes(), all.bytes());
-        }
-        all.end();
         locks = new LockedSlots(remembered());
     }
 
-    private static Bytes readAll(SnapshotReader in) {
-        BytesWriter all = new BytesWriter();
-        byte[] piece = new byte[PIECE_BYTES];
-        for (int read = in.read(piece, 0, piece.length);
-                read >= 0;
-                read = in.read(piece, 0, piece.length)) {
-            all.raw(piece, read);
+    private void load(String name, SavedService state) {
+        HostedService service = services.get(name);
+        if (service != null) {
+            service.load(state);
+        } else if (!HostedService.isMarkedUnused(state)) {
+            others.put(name, state);
         }
-        return all.finish();
     }
 
     @Override
@@ -525,6 +475,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader {
 
     @Override
     public void close() {
-        // memory only
+        isClosed = true;
+        unmeasuredBytes = Integer.MAX_VALUE;
     }
 }

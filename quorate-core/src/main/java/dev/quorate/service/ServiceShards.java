@@ -57,6 +57,9 @@ final class ServiceShards {
     }
 
     private static @Nullable String keyOf(Bytes request) {
+        if (GrowthQuery.isOne(request)) {
+            return ServiceRequest.keyOf(GrowthQuery.decode(request).command());
+        }
         if (KeyFetch.isOne(request)) {
             return KeyFetch.decode(request).key();
         }

@@ -82,4 +82,10 @@ public interface ServiceState<
     default @Nullable Collection<String> keysDue(long stampMicros) {
         return null;
     }
+
+    /// Whether a command is accepted without a trial while the service is over its memory budget.
+    /// Only commands that free memory later, or leave a tombstone, need it.
+    default boolean freesMemory(C command) {
+        return false;
+    }
 }

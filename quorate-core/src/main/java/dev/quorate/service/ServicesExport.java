@@ -13,24 +13,33 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// The services of a group at one moment, for a backup. Opening it costs as much as a save. The
 /// states are divided by key only later, in new instances, which also proves that they load.
 final class ServicesExport implements StateExport {
     private record Saved(
-            Service<?, ?, ?> service, int version, Bytes state, SortedMap<String, Bytes> parked) {}
+            Service<?, ?, ?> service, int version, Spool state, SortedMap<String, Bytes> parked) {}
 
     private final ArrayDeque<Saved> unloaded = new ArrayDeque<>();
     private final SortedMap<String, HostedService> movable = new TreeMap<>();
     private final List<Bytes> undivided = new ArrayList<>();
+    private final Supplier<Spool> spools;
     private long keys;
 
     /// @param states by name
-    ServicesExport(Collection<Service<?, ?, ?>> hosted, Map<String, HostedService> states) {
+    ServicesExport(
+            Collection<Service<?, ?, ?>> hosted,
+            Map<String, HostedService> states,
+            Supplier<Spool> spools) {
+        this.spools = spools;
         for (Service<?, ?, ?> service : hosted) {
             HostedService live = Objects.requireNonNull(states.get(service.name()));
-            Bytes state = live.state().save();
-            boolean isNew = state.equals(service.newState().in(live.version()).save());
+            Spool state = live.state().spool(null, spools);
+            boolean isNew =
+                    StateStreams.areEqual(
+                            state,
+                            service.newState().in(live.version()).spool(null, Spool::inMemory));
             SortedMap<String, Bytes> parked = live.parked();
             keys += parked.size();
             if (!isNew) {
@@ -38,6 +47,8 @@ final class ServicesExport implements StateExport {
             }
             if (!isNew || live.state().isMovable()) {
                 unloaded.add(new Saved(service, live.version(), state, parked));
+            } else {
+                state.close();
             }
         }
     }
@@ -69,14 +80,16 @@ final class ServicesExport implements StateExport {
             Saved saved = unloaded.getFirst();
             HostedService copy = saved.service().create();
             copy.raiseVersion(saved.version(), "the state");
-            copy.loadWhole(saved.state());
-            copy.state().requireSaves(saved.state());
+            copy.state().load(saved.state());
+            copy.state().requireSaves(saved.state(), spools);
             saved.parked().forEach(copy::replace);
             if (copy.state().isMovable()) {
                 movable.put(saved.service().name(), copy);
             } else {
-                undivided.add(ServiceCopy.whole(copy, saved.state()));
+                undivided.add(
+                        ServiceCopy.whole(copy, StateStreams.readAll(saved.state().reader())));
             }
+            saved.state().close();
             unloaded.removeFirst(); // only now: after a failure, later reads must fail, too
         }
     }
@@ -106,5 +119,10 @@ final class ServicesExport implements StateExport {
     public Iterator<Bytes> undivided() {
         load();
         return undivided.iterator();
+    }
+
+    @Override
+    public void close() {
+        unloaded.forEach(saved -> saved.state().close());
     }
 }

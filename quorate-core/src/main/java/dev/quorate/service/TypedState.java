@@ -148,8 +148,68 @@ record TypedState<
         return codecs.answer().encode(state.query(key, codecs.query().decode(query)));
     }
 
-    Bytes save() {
-        return codecs.state().encode(state.save());
+    /// The whole state, or that of a key, in a spool that the caller closes.
+    Spool spool(@Nullable String key, Supplier<Spool> spools) {
+        Spool spool = spools.get();
+        try {
+            codecs.state().encodeTo(part(key), spool);
+            return spool;
+        } catch (Throwable failure) {
+            spool.close();
+            throw failure;
+        }
+    }
+
+    private S part(@Nullable String key) {
+        return key == null ? state.save() : movable().save(key);
+    }
+
+    /// A new instance with the whole state, or with only one key.
+    TypedState<C, Q, A, S> copy(@Nullable String key, Supplier<Spool> spools) {
+        TypedState<C, Q, A, S> copy = empty();
+        if (key == null || contains(key)) {
+            try (Spool saved = spool(key, spools)) {
+                if (key == null) {
+                    copy.load(saved);
+                } else {
+                    copy.remove(key);
+                    copy.movable().add(decode(saved));
+                }
+            }
+        }
+        return copy;
+    }
+
+    /// The encoded size of the whole state or of a key; stops counting soon after `bytesMax`.
+    long encodedBytes(@Nullable String key, long bytesMax) {
+        long[] count = {0};
+        try {
+            if (key == null || contains(key)) {
+                codecs.state()
+                        .encodeTo(
+                                part(key),
+                                (_, _, length) -> {
+                                    count[0] += length;
+                                    if (count[0] > bytesMax) {
+                                        throw new IllegalStateException(
+                                                "the state is larger than " + bytesMax);
+                                    }
+                                });
+            }
+        } catch (RuntimeException failure) {
+            if (count[0] <= bytesMax) {
+                throw failure;
+            }
+        }
+        return count[0];
+    }
+
+    boolean freesMemory(Bytes command) {
+        return state.freesMemory(codecs.command().decode(command));
+    }
+
+    void load(Spool saved) {
+        state.load(decode(saved));
     }
 
     void load(Bytes saved) {
@@ -158,17 +218,25 @@ record TypedState<
 
     /// The state of a key, or with null the whole state, whether or not it would load back equal.
     Bytes saveUnchecked(@Nullable String key) {
-        return codecs.state().encodeUnchecked(key == null ? state.save() : movable().save(key));
+        return codecs.state().encodeUnchecked(part(key));
     }
 
     /// The [Codec#digestOfContent] of a key, or with null of the whole state.
     long digest(@Nullable String key) {
-        return codecs.state().digestOfContent(key == null ? state.save() : movable().save(key));
+        return codecs.state().digestOfContent(part(key));
     }
 
     private S decode(Bytes saved) {
+        return decoded(() -> codecs.state().decode(saved));
+    }
+
+    private S decode(Spool saved) {
+        return decoded(() -> codecs.state().decodeFrom(saved::reader));
+    }
+
+    private S decoded(Supplier<S> decoder) {
         try {
-            return codecs.state().decode(saved);
+            return decoder.get();
         } catch (UnknownField newer) {
             throw new UnknownCommand(
                     "a state of service %s cannot be loaded: %s"
@@ -177,8 +245,17 @@ record TypedState<
     }
 
     /// Checks that this instance, which has just loaded a state, saves the same one.
-    void requireSaves(Bytes loaded) {
-        requireEqual(/* key= */ null, loaded, saveUnchecked(null));
+    void requireSaves(Spool loaded, Supplier<Spool> spools) {
+        Codec<S> codec = codecs.state();
+        try (Spool again = spool(null, spools)) {
+            if (!StateStreams.areEqual(loaded, again)
+                    && codec.digestFrom(loaded.reader()) != codec.digestFrom(again.reader())) {
+                requireEqual(
+                        /* key= */ null,
+                        StateStreams.readAll(loaded.reader()),
+                        StateStreams.readAll(again.reader()));
+            }
+        }
     }
 
     private void requireEqual(@Nullable String key, Bytes saved, Bytes again) {

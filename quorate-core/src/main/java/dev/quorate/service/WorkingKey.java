@@ -75,6 +75,16 @@ public final class WorkingKey {
         return state().answer(key, query);
     }
 
+    /// The size of the key's encoded state.
+    public long encodedBytes() {
+        return state().encodedBytes(key, Long.MAX_VALUE);
+    }
+
+    /// See [ServiceState#freesMemory].
+    public boolean freesMemory(Bytes command) {
+        return state().freesMemory(command);
+    }
+
     /// Undoes the last command.
     public void undo() {
         steps.removeLast();

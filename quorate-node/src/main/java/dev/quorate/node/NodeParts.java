@@ -22,6 +22,8 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.liveness.LinkDatagrams;
 import dev.quorate.node.liveness.LivenessLane;
+import dev.quorate.node.memory.ServiceBudget;
+import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.peer.NodeRegistration;
@@ -108,6 +110,7 @@ final class NodeParts {
     private final QueryHost queries;
     private final Membership membership;
     private final ServiceUpgrade serviceUpgrade;
+    private final ServiceBudget serviceBudget;
     private final @Nullable ClusterSecurity security;
     private final Subsystems subsystems;
     private final StatusReporter reporter;
@@ -143,6 +146,7 @@ final class NodeParts {
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
         Snapshots snapshots = startSnapshots(start, begun, transfer);
         machines = startMachines(start, begun, factory, snapshots);
+        serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
         PeerBook peers = new PeerBook(catalog, start.directory(), port);
         register("peers", peers::close, peers::trouble);
@@ -350,8 +354,29 @@ final class NodeParts {
     private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {
         ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory, Scheduler.system());
         upgrade.start();
+        if (!factory.versions().isEmpty()) {
+            serviceBudget.start();
+        }
         register("services", upgrade::close, upgrade::trouble, "reactor");
         return upgrade;
+    }
+
+    private ServiceBudget budgetOf(ServiceMeter meter) {
+        machines.measureWith(meter);
+        ServiceBudget budget =
+                new ServiceBudget(port, catalog.self(), meter::sizes, Scheduler.system());
+
+        var _ =
+                health.ended()
+                        .whenComplete((_, _) -> {
+                            budget.close();
+                            meter.close();
+                        });
+        return budget;
+    }
+
+    ServiceBudget serviceBudget() {
+        return serviceBudget;
     }
 
     ServiceUpgrade serviceUpgrade() {

@@ -18,6 +18,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.identity.ClusterSecurity;
+import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.Addresses;
 import dev.quorate.node.peer.DisabledLinks;
 import dev.quorate.node.peer.LinkAdapter;
@@ -223,6 +224,10 @@ final class NodeStart {
 
     QueryRuntime queries(Links links) {
         return new QueryRuntime(config, directory.spills(), links);
+    }
+
+    ServiceMeter serviceMeter() {
+        return new ServiceMeter(config.serviceBytes(), directory.spills());
     }
 
     NodeRegistration registration(ClusterCatalog catalog, MetadataPort port) {

@@ -20,6 +20,7 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.runtime.CallbackThreads;
@@ -94,6 +95,7 @@ public final class Quorate implements Cluster, AutoCloseable {
                                 this::group,
                                 factory,
                                 parts.serviceUpgrade(),
+                                parts.serviceBudget()::excess,
                                 this::version,
                                 parts.boundary().code()));
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
@@ -358,7 +360,16 @@ public final class Quorate implements Cluster, AutoCloseable {
         return new ReplicatedGroup(gateway, group);
     }
 
-    /// Holds requests back until every node has their version of a service.
+    /// Holds requests back until every node has their version of a service. The heap that this
+    /// node's services occupy, and their budget.
+    public ServiceSizes serviceSizes() {
+        return parts.serviceBudget().sizes();
+    }
+
+    ServiceBudget serviceBudget() {
+        return parts.serviceBudget();
+    }
+
     ServiceUpgrade serviceUpgrade() {
         return parts.serviceUpgrade();
     }

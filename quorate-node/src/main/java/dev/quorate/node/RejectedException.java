@@ -3,7 +3,7 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 
 /// The request was not applied and never will be.
-public final class RejectedException extends RuntimeException {
+public sealed class RejectedException extends RuntimeException permits ServiceFullException {
     private static final long serialVersionUID = 1L;
 
     private final transient Outcome.Rejected outcome;

@@ -151,6 +151,7 @@ public final class SteppedNode implements Cluster {
                         this::group,
                         machines,
                         versions,
+                        _ -> null,
                         this::version,
                         gateway.boundary().code()));
     }

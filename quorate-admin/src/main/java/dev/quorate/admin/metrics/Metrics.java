@@ -251,6 +251,7 @@ public final class Metrics {
                             REQUESTS,
                             TransactionMetrics.ALL,
                             QueryMetrics.ALL,
+                            ServiceMetrics.ALL,
                             DISK,
                             LINKS)
                     .flatMap(List::stream)

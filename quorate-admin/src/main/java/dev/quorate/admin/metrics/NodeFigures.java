@@ -4,6 +4,7 @@ import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.QueryStatus;
+import dev.quorate.node.ServiceSizes;
 import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.transaction.TransactionStatus;
@@ -28,6 +29,7 @@ public record NodeFigures(
         List<ReplicaChecks.GroupReport> checks,
         TransactionStatus transactions,
         QueryStatus queries,
+        ServiceSizes services,
         @Nullable Instant certificateEnd,
         ProblemList problems,
         @Nullable Instant lastBackup) {

@@ -6,6 +6,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.UnknownException;
+import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The node on which an application calls transactions and snapshots.
 ///
 /// @param machines what it hosts
+/// @param excess see [ServiceBudget#excess]
 public record ClientNode(
         NodeId id,
         TransactionRunner runner,
@@ -31,6 +33,7 @@ public record ClientNode(
         Function<GroupId, ReplicatedGroup> groups,
         StateMachineFactory machines,
         Versions versions,
+        Function<String, ServiceBudget.@Nullable Excess> excess,
         IntSupplier clusterVersion,
         UserCode code) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).

@@ -4,7 +4,9 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.node.ServiceFullException;
 import dev.quorate.node.Transaction;
+import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.service.CommandRefused;
 import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
@@ -51,7 +53,8 @@ final class OpenTransaction implements Transaction {
                             DataVersion.of(
                                     version,
                                     Math.max(ClusterVersion.V4, node.clusterVersion().getAsInt()));
-                    return workspace.apply(
+                    return apply(
+                            service.name(),
                             copy,
                             DataVersion.codec(service.commands(), field).encode(command),
                             field);
@@ -77,6 +80,19 @@ final class OpenTransaction implements Transaction {
     public byte[] query(byte[] key, byte[] query) {
         requireOwnMachine();
         return workspace.access().read(KeySlot.of(key), Bytes.copyOf(query)).toByteArray();
+    }
+
+    private Bytes apply(String service, WorkingKey copy, Bytes command, int field) {
+        ServiceBudget.Excess excess = node.excess().apply(service);
+        if (excess == null || copy.freesMemory(command)) {
+            return workspace.apply(copy, command, field);
+        }
+        long before = copy.encodedBytes();
+        Bytes answer = workspace.apply(copy, command, field);
+        if (copy.encodedBytes() > before) {
+            throw scope.abort(new ServiceFullException(service, excess.node()));
+        }
+        return answer;
     }
 
     /// Values pass their codecs both ways, so the body shares no object with the state.

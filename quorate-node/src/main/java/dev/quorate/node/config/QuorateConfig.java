@@ -491,7 +491,16 @@ public record QuorateConfig(
     /// The setting `memory`; empty for `auto`. `quorate start` applies it, whereas an application
     /// sizes its own JVM.
     public OptionalLong memoryBytes() {
-        String text = textOf(SettingKey.MEMORY);
+        return automaticSize(SettingKey.MEMORY);
+    }
+
+    /// The budget of all services; empty if it follows from the heap.
+    public OptionalLong serviceBytes() {
+        return automaticSize(SettingKey.SERVICES_MEMORY);
+    }
+
+    private OptionalLong automaticSize(SettingKey setting) {
+        String text = textOf(setting);
         return text.equals("auto")
                 ? OptionalLong.empty()
                 : OptionalLong.of(SettingType.bytes(text));

@@ -151,6 +151,12 @@ public enum SettingKey {
             SettingType.COUNT,
             "256",
             "maximum number of queries that this node coordinates, and of those that it works for"),
+    SERVICES_MEMORY(
+            "services.memory",
+            SettingType.AUTOMATIC_SIZE,
+            "auto",
+            "heap for the states of an application's services, beyond which the largest refuse to"
+                    + " grow; auto for most of the heap"),
     QUERIES_MEMORY(
             "queries.memory",
             SettingType.SIZE,

@@ -1,6 +1,7 @@
 package dev.quorate.node.health;
 
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
@@ -60,6 +61,10 @@ final class NodeProblems {
         }
         for (HealthReport report : evidence.reports()) {
             addOwn(evidence, report, all);
+            new ServiceAlerts(evidence.metadata())
+                    .of(report.id())
+                    .forEach((service, level) ->
+                            all.add(serviceMemory(report.id(), service, level)));
             addFailures(report, all);
             if (report.host().stalledMillis() >= STALLED_MILLIS) {
                 all.add(stall(report));
@@ -138,6 +143,20 @@ final class NodeProblems {
                                     .formatted(report.node(), failure),
                             "Correct the program; the node's log has the stack trace."));
         }
+    }
+
+    private static Problem serviceMemory(NodeId node, String service, ServiceAlerts.Level level) {
+        boolean isFull = level != ServiceAlerts.Level.LARGE;
+        return Kind.SERVICE_MEMORY
+                .warning(
+                        node,
+                        isFull
+                                ? "Service %s has used up the memory budget of node %d, and refuses writes that enlarge it."
+                                        .formatted(service, node.value())
+                                : "Service %s is large: services use over 70 %% of their memory budget on node %d."
+                                        .formatted(service, node.value()),
+                        "Delete some of its data, raise the heap or services.memory, or add nodes.")
+                .criticalIf(isFull);
     }
 
     private static Problem stall(HealthReport report) {

@@ -34,6 +34,7 @@ public record Problem(
         MOVE_STUCK,
         TRANSACTIONS_IN_DOUBT,
         DISK_LOW,
+        SERVICE_MEMORY,
         WRITES_STALLED,
         APPLICATION_FAILED,
         CERTIFICATE_EXPIRES,

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.api.StateMachine.SnapshotReader;
+import dev.quorate.api.StateMachine.SnapshotWriter;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
@@ -13,6 +15,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Function;
+import java.util.function.LongToIntFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,30 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public Bytes encode(T value) {
         Bytes encoded = encodeUnchecked(value);
+        check(value);
+        return encoded;
+    }
+
+    @Override
+    public void encodeTo(T value, SnapshotWriter out) {
+        write(
+                writer,
+                value,
+                new OutputStream() {
+                    @Override
+                    public void write(int one) {
+                        write(new byte[] {(byte) one}, 0, 1);
+                    }
+
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) {
+                        out.write(bytes, offset, length);
+                    }
+                });
+        check(value);
+    }
+
+    private void check(T value) {
         try {
             if (values != null) {
                 values.check(value, reader.getValueType());
@@ -50,7 +78,6 @@ record JsonCodec<T extends @Nullable Object>(
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + cause(failure), failure);
         }
-        return encoded;
     }
 
     @Override
@@ -72,22 +99,59 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public T decode(Bytes encoded) {
         byte[] source = encoded.toByteArray();
+        try {
+            return readerOf(at -> at < source.length ? source[(int) at] : -1).readValue(source);
+        } catch (IOException failure) {
+            return decodeAfter(failure, () -> encoded);
+        }
+    }
+
+    @Override
+    public T decodeFrom(Supplier<SnapshotReader> source) {
+        RecentInput in = new RecentInput(source.get());
+        try {
+            return readerOf(in::at).readValue(in);
+        } catch (IOException failure) {
+            return decodeAfter(
+                    failure,
+                    () -> {
+                        ByteArrayOutputStream all = new ByteArrayOutputStream();
+                        transfer(source.get(), all::write);
+                        return Bytes.wrap(all.toByteArray());
+                    });
+        }
+    }
+
+    @Override
+    public long digestFrom(SnapshotReader in) {
+        JsonDigest digest = new JsonDigest();
+        transfer(in, digest::write);
+        return digest.value();
+    }
+
+    private static void transfer(SnapshotReader in, SnapshotWriter out) {
+        byte[] piece = new byte[8_192];
+        for (int count = 0; count >= 0; count = in.read(piece, 0, piece.length)) {
+            out.write(piece, 0, count);
+        }
+    }
+
+    private ObjectReader readerOf(LongToIntFunction source) {
         // parsers of one factory share a table of names, and each copies it to add the key of a map
         JsonFactory shared = reader.getFactory();
         JsonFactory own = shared.copy().setCodec(shared.getCodec());
-        try {
-            return reader.with(own).withAttribute(OrderReader.SOURCE, source).readValue(source);
-        } catch (IOException failure) {
-            if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
-                throw unknown;
-            }
-            T other = fallback.apply(encoded);
-            if (other != null) {
-                return other;
-            }
-            throw new IllegalArgumentException(
-                    "cannot be read as JSON: " + cause(failure), failure);
+        return reader.with(own).withAttribute(OrderReader.SOURCE, source);
+    }
+
+    private T decodeAfter(IOException failure, Supplier<Bytes> encoded) {
+        if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
+            throw unknown;
         }
+        T other = fallback.apply(encoded.get());
+        if (other != null) {
+            return other;
+        }
+        throw new IllegalArgumentException("cannot be read as JSON: " + cause(failure), failure);
     }
 
     private static String cause(IOException failure) {

@@ -14,12 +14,14 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a map or collection into a class with the [Ordering] that it was written with. Without a
 /// mark it gets the class that Jackson chooses, as in all releases.
 final class OrderReader extends DelegatingDeserializer {
-    /// Attribute of the context with the bytes that are parsed; parsers skip white space.
+    /// Attribute of the context that gives the parsed byte at a position, or -1; parsers skip white
+    /// space.
     static final String SOURCE = "source";
 
     private static final long serialVersionUID = 1L;
@@ -47,9 +49,9 @@ final class OrderReader extends DelegatingDeserializer {
         Object empty = null;
         if (in instanceof UTF8StreamJsonParser
                 && in.currentToken().isStructStart()
-                && context.getAttribute(SOURCE) instanceof byte[] source) {
+                && context.getAttribute(SOURCE) instanceof LongToIntFunction source) {
             long next = in.currentTokenLocation().getByteOffset() + 1;
-            Ordering ordering = next < source.length ? Ordering.ofMark(source[(int) next]) : null;
+            Ordering ordering = Ordering.ofMark((byte) source.applyAsInt(next));
             empty = Map.class.isAssignableFrom(declared) ? map(ordering) : collection(ordering);
         }
         return declared.isInstance(empty)

@@ -12,6 +12,7 @@ import dev.quorate.lane.MachineWorkers;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateMachineWorker;
 import dev.quorate.lane.StateStore;
+import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// The lanes that own the state machines. Each group has its own worker, and stays on the same
@@ -36,6 +38,7 @@ public final class ApplyLanes {
     private final Map<GroupId, AtomicLong> workedNanos = new ConcurrentHashMap<>();
 
     private final StoredSizes sizes;
+    private volatile @Nullable ServiceMeter meter;
 
     private final StateMachineFactory factory;
 
@@ -104,7 +107,8 @@ public final class ApplyLanes {
                 if (hasWork) {
                     worked.addAndGet(System.nanoTime() - now.nanos());
                 }
-                return waitNanos;
+                ServiceMeter services = meter;
+                return services == null ? waitNanos : Math.min(waitNanos, services.measure(group));
             }
 
             @Override
@@ -112,6 +116,12 @@ public final class ApplyLanes {
                 worker.close(now);
             }
         };
+    }
+
+    /// Lets the lanes measure their services. Called before the first effect.
+    public void measureWith(ServiceMeter services) {
+        meter = services;
+        source.onOpen(services::opened);
     }
 
     /// Lets the queries of this node borrow the views of the machines.

@@ -9,6 +9,8 @@ import dev.quorate.api.UnloadableState;
 import dev.quorate.api.Viewable;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.ServiceHeap;
+import dev.quorate.service.Spool;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -22,13 +24,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of one group: its rows, and the machine of its services, which also holds the
 /// kept results and the locks. No result depends on the index, so `apply` only validates and
 /// queues.
-final class TablesMachine implements TransactionalStateMachine, Viewable<TableView>, MaskedReader {
+final class TablesMachine
+        implements ServiceHeap, TransactionalStateMachine, Viewable<TableView>, MaskedReader {
     // the first bytes of commands that are created when an entry is applied, and are not in logs
     private static final int LOAD = 0x55;
     private static final int REMOVE = 0x56;
@@ -433,5 +440,26 @@ final class TablesMachine implements TransactionalStateMachine, Viewable<TableVi
     public void logTo(BiConsumer<String, Throwable> log) {
         warnings = log;
         services.logTo(log);
+    }
+
+    @Override
+    public void spoolTo(Supplier<Spool> spools) {
+        ((ServiceHeap) services).spoolTo(spools);
+    }
+
+    @Override
+    public long unmeasuredBytes() {
+        return ((ServiceHeap) services).unmeasuredBytes();
+    }
+
+    @Override
+    public Map<String, Long> measure(ToLongFunction<@Nullable Object> meter) {
+        return ((ServiceHeap) services).measure(meter);
+    }
+
+    /// A commit of the index takes the encoded services as one array.
+    @Override
+    public int copiesPerSave() {
+        return 4;
     }
 }

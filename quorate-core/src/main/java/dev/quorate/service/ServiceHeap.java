@@ -1,0 +1,28 @@
+package dev.quorate.service;
+
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// A machine that keeps the states of services in the heap, as its node measures it. Used on its
+/// lane.
+///
+/// @hidden
+public interface ServiceHeap {
+    /// Sets where states are kept while they are saved or loaded. Called once, after the machine is
+    /// opened.
+    void spoolTo(Supplier<Spool> spools);
+
+    /// Roughly the bytes that were applied or loaded since the last [#measure]; 0 exactly if the
+    /// sizes are unchanged.
+    long unmeasuredBytes();
+
+    /// The size of each service, by name; empty once the machine is closed.
+    ///
+    /// @param meter gives the heap that a result of [ServiceState#save] occupies
+    Map<String, Long> measure(ToLongFunction<@Nullable Object> meter);
+
+    /// How many times its size a state needs in addition while it is saved. Any thread.
+    int copiesPerSave();
+}

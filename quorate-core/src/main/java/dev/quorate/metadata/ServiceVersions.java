@@ -7,7 +7,6 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a new version of an application's service may be used: once every node has
@@ -96,9 +95,8 @@ public record ServiceVersions(MetadataView view) {
 
     /// Removes the record of a service's first use, if there is one.
     List<MetadataEntry> deactivation(String service) {
-        return Stream.ofNullable(view.registry().value(activeKey(service)))
-                .map(ServiceVersions::removal)
-                .toList();
+        RegistryValue value = view.registry().value(activeKey(service));
+        return value == null ? List.of() : List.of(removal(value));
     }
 
     private static MetadataEntry removal(RegistryValue value) {

@@ -21,6 +21,7 @@ public final class ServiceMeter {
     private static final long PAUSE_NANOS_MIN = 100_000_000;
 
     // pauses, as multiples of the time for measuring all groups
+    private static final int GROWING_FACTOR = 3;
     private static final int URGENT_FACTOR = 20;
     private static final int RELAXED_FACTOR = 200;
 
@@ -35,15 +36,23 @@ public final class ServiceMeter {
     // input of one group after which its measurement is urgent
     private volatile long urgentBytes;
 
+    // expected growth of one group that must not go unmeasured
+    private volatile long stepBytes;
+
     private static final class Replica {
         final ServiceHeap machine;
         volatile Map<String, Long> sizes = Map.of();
         volatile long costNanos;
         long lastCostNanos;
+        double growthPerByte;
         long measuredNanos = System.nanoTime();
 
         Replica(ServiceHeap machine) {
             this.machine = machine;
+        }
+
+        long totalBytes() {
+            return sizes.values().stream().mapToLong(Long::longValue).sum();
         }
     }
 
@@ -73,15 +82,14 @@ public final class ServiceMeter {
             return Long.MAX_VALUE;
         }
         long began = System.nanoTime();
-        long pause =
-                Math.max(
-                        PAUSE_NANOS_MIN,
-                        roundNanos * (input >= urgentBytes ? URGENT_FACTOR : RELAXED_FACTOR));
+        long pause = Math.max(PAUSE_NANOS_MIN, roundNanos * pauseFactor(replica, input));
         long left = replica.measuredNanos + pause - began;
         if (left > 0) {
             return left;
         }
+        long before = replica.totalBytes();
         replica.sizes = replica.machine.measure(HeapEstimate::of);
+        replica.growthPerByte = (replica.totalBytes() - before) / (double) input;
         replica.measuredNanos = System.nanoTime();
         // a single long measurement was probably held up by the garbage collector
         replica.costNanos = Math.min(replica.lastCostNanos, replica.measuredNanos - began);
@@ -90,6 +98,13 @@ public final class ServiceMeter {
             replicas.remove(group);
         }
         return Long.MAX_VALUE;
+    }
+
+    private int pauseFactor(Replica replica, long input) {
+        if (input * replica.growthPerByte > stepBytes) {
+            return GROWING_FACTOR;
+        }
+        return input >= urgentBytes ? URGENT_FACTOR : RELAXED_FACTOR;
     }
 
     /// The last sizes. Also adapts the pace of measurements to them.
@@ -104,6 +119,9 @@ public final class ServiceMeter {
         urgentBytes =
                 (sizes.budgetBytes() * 7 / 10 - sizes.totalBytes())
                         / 32
+                        / Math.max(1, replicas.size());
+        stepBytes =
+                Math.max(sizes.budgetBytes() / 50, (sizes.budgetBytes() - sizes.totalBytes()) / 4)
                         / Math.max(1, replicas.size());
         return sizes;
     }
@@ -130,10 +148,7 @@ public final class ServiceMeter {
     }
 
     private long totalBytes() {
-        return replicas.values().stream()
-                .flatMap(replica -> replica.sizes.values().stream())
-                .mapToLong(Long::longValue)
-                .sum();
+        return replicas.values().stream().mapToLong(Replica::totalBytes).sum();
     }
 
     private long largestSaveBytes() {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// When an added field counts as used, and what older programs and digests see of it.
-@SuppressWarnings("NullAway") // older data lacks the added fields
+@SuppressWarnings({"NullAway", "NullOptional"}) // older data lacks the added fields
 class AddedFieldsTest {
     record Old(long count) {}
 

@@ -1,7 +1,6 @@
 package dev.quorate.service;
 
 import dev.quorate.types.Bytes;
-import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,6 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
     private final Codec<C> commands;
     private final Codec<Q> queries;
     private final Codec<A> answers;
-    private final boolean isStreamed;
     private final Supplier<TypedState<?, ?, ?, ?>> create;
     // found on first use: a state may refer to the constant that holds its service
     private volatile @Nullable Boolean isTransactional;
@@ -29,17 +27,11 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
             Codec<C> commands,
             Codec<Q> queries,
             Codec<A> answers,
-            Codec<?> states,
             Supplier<TypedState<?, ?, ?, ?>> create) {
         this.name = name;
         this.commands = commands;
         this.queries = queries;
         this.answers = answers;
-        isStreamed =
-                Arrays.stream(states.getClass().getMethods())
-                        .anyMatch(method ->
-                                method.getName().equals("decodeFrom")
-                                        && method.getDeclaringClass() != Codec.class);
         this.create = create;
     }
 
@@ -74,7 +66,6 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
                 codecs.command(),
                 codecs.query(),
                 codecs.answer(),
-                codecs.state(),
                 () -> new TypedState<>(name, state.get(), codecs, state));
     }
 
@@ -111,11 +102,6 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
             isTransactional = known;
         }
         return known;
-    }
-
-    /// Whether the codec of its state overrides [Codec#decodeFrom].
-    boolean isStreamed() {
-        return isStreamed;
     }
 
     /// The empty state of a group.

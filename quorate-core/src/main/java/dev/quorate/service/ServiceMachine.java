@@ -43,6 +43,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
 
     private final Map<Bytes, Bytes> remembered = new LinkedHashMap<>();
     private final ServiceShards shards = new ServiceShards(services);
+    private final boolean isStreamed;
     private Supplier<Spool> spools = Spool::inMemory;
     private long unmeasuredBytes;
     private boolean isClosed;
@@ -52,6 +53,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
     ServiceMachine(Collection<Service<?, ?, ?>> hosted) {
         this.hosted = hosted;
         begin();
+        isStreamed = services.values().stream().allMatch(service -> service.state().isStreamed());
     }
 
     /// Replaces all state by empty states.
@@ -400,7 +402,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
     /// A codec that does not stream also needs arrays with the encoded state.
     @Override
     public int copiesPerSave() {
-        return hosted.stream().allMatch(Service::isStreamed) ? 1 : 4;
+        return isStreamed ? 1 : 4;
     }
 
     @Override

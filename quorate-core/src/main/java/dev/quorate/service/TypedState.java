@@ -160,6 +160,14 @@ record TypedState<
         }
     }
 
+    /// Whether the codec of the state overrides [Codec#decodeFrom].
+    boolean isStreamed() {
+        return Arrays.stream(codecs.state().getClass().getMethods())
+                .anyMatch(method ->
+                        method.getName().equals("decodeFrom")
+                                && method.getDeclaringClass() != Codec.class);
+    }
+
     private S part(@Nullable String key) {
         return key == null ? state.save() : movable().save(key);
     }

@@ -15,10 +15,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A service outgrows its budget, is reported, refuses to grow, and is freed.
+@Tag("full")
 class ServiceMemoryTest {
     private static final String ROW = "x".repeat(20_000);
     private static final Duration PATIENT = Duration.ofMinutes(1);

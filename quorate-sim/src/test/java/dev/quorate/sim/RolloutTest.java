@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rehearsed rollouts: compatible changes pass, and the others are named.
+@Tag("full")
 class RolloutTest {
     private static final int SEEDS = Integer.getInteger("rollout.seeds", 2);
 

@@ -24,6 +24,11 @@ record RolloutSteps(SimCluster cluster, Rollout rollout, ServiceNodes applicatio
         NodeId last = all.removeLast();
         all.forEach(node -> restart(node, /* isNewer= */ true));
         rollout.complete();
+        // simulated callers outlive their node, and could not read a reply with an addition
+        cluster.await(
+                "the operations of the old program to end",
+                Duration.ofMinutes(3),
+                () -> rollout.oldClients().isEmpty() ? "" : "clients " + rollout.oldClients());
         restart(last, /* isNewer= */ true);
         runFaults();
     }

@@ -188,7 +188,10 @@ public final class ServiceNodes implements SimApplication {
 
     /// The nodes on which the clients of a rollout run: those that are up and registered.
     List<NodeId> readyNodes() {
-        return List.copyOf(ready);
+        Rollout programs = rollout;
+        return programs != null && programs.isComplete()
+                ? ready.stream().filter(programs::isUpgraded).toList()
+                : List.copyOf(ready);
     }
 
     /// What a rollout waits for before its next step; empty for nothing.

@@ -372,6 +372,9 @@ public final class ServiceWorkload implements SimWorkload, State {
         }
 
         private void begin(String key) {
+            if (rollout != null && !isUpgraded()) {
+                rollout.oldClients().add(number);
+            }
             if (open.put(number, vshardOf(key)) != null) {
                 throw new AssertionError("client " + number + " has an operation in progress");
             }
@@ -379,6 +382,9 @@ public final class ServiceWorkload implements SimWorkload, State {
 
         private <R extends @Nullable Object> void end(Consumer<R> then, R result) {
             open.remove(number);
+            if (rollout != null) {
+                rollout.oldClients().remove(number);
+            }
             then.accept(result);
             think(number);
         }

@@ -18,6 +18,7 @@ public final class Rollout {
     private final Services before;
     private final Services after;
     private final Set<NodeId> upgraded = new TreeSet<>();
+    private final Set<Integer> oldClients = new TreeSet<>();
     private boolean isComplete;
 
     public Rollout(Services before, Services after) {
@@ -34,7 +35,12 @@ public final class Rollout {
         }
     }
 
-    /// The old program will not run again.
+    /// The clients with an unanswered operation of the old program; the workload updates them.
+    public Set<Integer> oldClients() {
+        return oldClients;
+    }
+
+    /// No node returns to the old program, and it gets no further operations.
     public void complete() {
         isComplete = true;
     }

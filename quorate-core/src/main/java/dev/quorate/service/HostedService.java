@@ -434,12 +434,18 @@ final class HostedService {
         state.requireSaves(saved.content(), spools);
     }
 
-    /// The size of the state; the last known one if `save` fails, which the next save reports.
+    /// The size of the state; the last known one if `save` fails.
     long heapBytes(ToLongFunction<@Nullable Object> meter, UserCode code) {
         if (!isMeasured) {
             isMeasured = true;
             heapBytes =
-                    code.call(place, () -> meter.applyAsLong(state.state().save()), _ -> heapBytes);
+                    code.call(
+                            place,
+                            () -> meter.applyAsLong(state.state().save()),
+                            failure -> {
+                                code.failed("save() of " + place, failure);
+                                return heapBytes;
+                            });
         }
         return heapBytes;
     }

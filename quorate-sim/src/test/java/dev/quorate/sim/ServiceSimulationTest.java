@@ -108,6 +108,19 @@ class ServiceSimulationTest {
                 .hasMessageContainingAll("key \"a", "after save() and load()");
     }
 
+    @Test
+    void aTimerThatThrowsFailsTheRunAlthoughTheNodesContinue() {
+        assertThatThrownBy(() ->
+                        simulate(() ->
+                                new Bank(() -> 0) {
+                                    @Override
+                                    public long wakeAtMicros() {
+                                        throw new IllegalStateException("no deadline");
+                                    }
+                                }))
+                .hasMessageContainingAll("timer of service bank", "no deadline");
+    }
+
     private static void simulate(Supplier<Bank> state) {
         Service<Long, Long, Long> bank = Bank.of(state);
         ServiceSimulation.of(Services.of(bank), () -> new Payments(bank)).run();

@@ -93,7 +93,10 @@ public final class LockGate<T> {
                     Comparator.<Waiter<T>, Age>comparing(waiter -> waiter.need().age())
                             .thenComparingLong(Waiter::arrival));
     private long arrivals;
-    private @Nullable Long gapEndNanos;
+
+    // the attempt with the last long read grant, which may still complete its locks
+    private @Nullable Attempt gapCause;
+    private long gapEndNanos;
 
     // when wide readers first arrived; they keep their age over retries
     private final LinkedHashMap<Age, Long> readers = new LinkedHashMap<>();
@@ -218,16 +221,17 @@ public final class LockGate<T> {
             if (isWideRead(grant.attempt(), grant.slots())
                     && nowNanos - listener.sinceNanos(grant) >= GAP_NANOS) {
                 gapEndNanos = nowNanos + GAP_NANOS;
+                gapCause = grant.attempt();
             }
         }
-        return gapEndNanos != null && nowNanos - gapEndNanos < 0;
+        return gapCause != null
+                && need.lock() != null
+                && need.lock().attempt().id() != gapCause.id()
+                && nowNanos - gapEndNanos < 0;
     }
 
-    /// A snapshot may ask for a few stalled slots first; then its long hold identifies it.
     private static boolean isWideRead(Attempt attempt, SlotSet slots) {
-        return !attempt.writes()
-                && (slots.size() >= KeySlot.PER_VSHARD
-                        || attempt.readMillis() * 1_000_000L > GAP_NANOS);
+        return !attempt.writes() && slots.size() >= KeySlot.PER_VSHARD;
     }
 
     /// Whether later requests may overtake a wide reader. Those that have overtaken it get more

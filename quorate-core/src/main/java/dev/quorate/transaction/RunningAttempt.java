@@ -101,10 +101,21 @@ final class RunningAttempt {
     void start() {
         retry =
                 () -> {
-                    request(coordinator.queue().stalledAmong(wanted));
+                    request(lockedFirst());
                     advance();
                 };
         retryIfDue();
+    }
+
+    /// The stalled slots. A snapshot takes their whole groups, or it would wait twice for each.
+    private SlotSet lockedFirst() {
+        SlotSet stalled = coordinator.queue().stalledAmong(wanted);
+        if (stalled.isEmpty() || !jobs.getFirst().locksAll()) {
+            return stalled;
+        }
+        return wanted.byGroup(port::ownerOf).values().stream()
+                .filter(stalled::intersects)
+                .reduce(SlotSet.NONE, SlotSet::union);
     }
 
     /// Adds a transaction, if no body has run yet and its slots are covered.
@@ -581,6 +592,10 @@ final class RunningAttempt {
             return;
         }
         long limitNanos = Math.max(LockGate.RESERVE_NANOS_MIN, heldSinceNanos - job.sinceNanos);
+        if (job.begin.readMillis() >= LONG_SNAPSHOT_MILLIS) {
+            // a backup runs only once, so its grants must not expire while it waits
+            limitNanos = Math.min(limitNanos, attempt.readMillis() * 1_000_000L * 3 / 4);
+        }
         if (now - heldSinceNanos >= limitNanos && limitNanos < attempt.readMillis() * 1_000_000L) {
             for (GrantId idle : grants.ids()) {
                 grants.giveUp(idle.number());

@@ -200,4 +200,43 @@ class LeaderDutiesTest {
         }
         assertThat(refused).isPositive();
     }
+
+    @Test
+    void aSnapshotThatGivesWayWoundsOnlyTheLongHolder() {
+        Grant old = grant(0);
+        table.apply(new LockEvent.Granted(new Grant(2, 2, attempt(6, 0), 1, SlotSet.of(17))));
+        LockGate<String> gate = new LockGate<>(table);
+        Lock snapshot = new Lock(attempt(1, 250), 1, SlotSet.ALL, List.of());
+        Lock young = new Lock(attempt(9, 0), 1, SlotSet.of(18), List.of());
+        gate.enter(
+                "snapshot",
+                new LockGate.Need(snapshot.slots(), snapshot.attempt().age(), snapshot, null),
+                SECOND);
+        gate.enter(
+                "young",
+                new LockGate.Need(young.slots(), young.attempt().age(), young, null),
+                SECOND);
+        List<Object> seen = new ArrayList<>();
+
+        gate.admit(
+                new LockGate.Listener<>() {
+                    @Override
+                    public void append(String request) {
+                        seen.add(request);
+                    }
+
+                    @Override
+                    public void blocks(Grant grant, boolean shouldYield) {
+                        seen.add(grant);
+                    }
+
+                    @Override
+                    public long sinceNanos(Grant grant) {
+                        return grant.equals(old) ? 0 : SECOND;
+                    }
+                },
+                SECOND);
+
+        assertThat(seen).containsExactly(old, "young");
+    }
 }

@@ -11,11 +11,14 @@ import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.Variant;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// One run of services and their clients, under faults and moves.
 record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAudit audit) {
@@ -50,22 +53,31 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                             cluster,
                             new FailingServices(),
                             draw.random.chance(0.3) ? ClusterVersion.V4 : ClusterVersion.LATEST);
-            for (int second = 0; second < 60; second++) {
-                long before = entries(simulation);
-                if (entries(simulation.run(Duration.ofSeconds(1))) - before < 5) {
+            for (int second = 0; second < 30; second++) {
+                Map<GroupId, Long> before = commitIndexes(simulation);
+                simulation.run(Duration.ofSeconds(1));
+                // replica checks and retries of timers append a few entries
+                if (before.entrySet().stream()
+                        .allMatch(group ->
+                                simulation.committed(group.getKey()) - group.getValue() < 5)) {
                     return simulation;
                 }
             }
-            throw cluster.unsafe("the logs still grow a minute after the last request");
+            throw cluster.unsafe("the logs still grow 30 s after the last request");
         } catch (AssertionError failure) {
             throw cluster.unsafe(String.valueOf(failure.getMessage()), failure);
         }
     }
 
-    private static long entries(Simulation simulation) {
-        return simulation.newestView().routing().groups().stream()
-                .mapToLong(group -> simulation.committed(group.id()))
-                .sum();
+    private static Map<GroupId, Long> commitIndexes(Simulation simulation) {
+        Map<GroupId, Long> indexes = new TreeMap<>();
+        simulation
+                .newestView()
+                .routing()
+                .groups()
+                .forEach(group -> indexes.put(group.id(), simulation.committed(group.id())));
+        indexes.remove(GroupId.METADATA);
+        return indexes;
     }
 
     /// Greedy and modest clients of the bank's services, without faults.

@@ -22,6 +22,8 @@ module dev.quorate.node {
     exports dev.quorate.node.identity;
     exports dev.quorate.node.backup to
             dev.quorate.admin;
+    exports dev.quorate.node.call to
+            dev.quorate.sim;
     exports dev.quorate.node.health to
             com.fasterxml.jackson.databind,
             dev.quorate.admin,

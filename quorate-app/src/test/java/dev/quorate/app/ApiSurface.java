@@ -39,6 +39,9 @@ final class ApiSurface {
                     "node.coordination.CoordinatorLoop",
                     "service.ChangedByLoad",
                     "service.DataVersion",
+                    "service.GrowthQuery",
+                    "service.ServiceHeap",
+                    "service.Spool",
                     "types.PrintableText",
                     "service.SnapshotQuery",
                     "service.WorkingKey");

@@ -20,7 +20,7 @@ public final class GivingUp {
     }
 
     /// Completes `answer` as `asked` completes; cancelling it cancels both.
-    static <T> void relay(CompletableFuture<T> asked, CompletableFuture<T> answer) {
+    public static <T> void relay(CompletableFuture<T> asked, CompletableFuture<T> answer) {
         var _ = on(asked, answer);
         var _ =
                 asked.whenComplete((value, failure) -> {

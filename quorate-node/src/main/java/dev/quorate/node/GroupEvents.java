@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.node.boundary.NodeBoundary;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.WatchQuery;

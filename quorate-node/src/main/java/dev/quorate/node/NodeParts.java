@@ -12,6 +12,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.boundary.NodeBoundary;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Appliers;
 import dev.quorate.node.directory.ClusterCatalog;

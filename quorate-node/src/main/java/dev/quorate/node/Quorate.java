@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterMetadata;

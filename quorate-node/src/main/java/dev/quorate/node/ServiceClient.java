@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.call.OpenSnapshot;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.service.ChangesQuery;

@@ -8,6 +8,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.query.QueryHost;

@@ -1,4 +1,4 @@
-package dev.quorate.node;
+package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
@@ -9,7 +9,9 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceVersions;
-import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.types.ClusterVersion;
@@ -29,9 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Announces this node's services and their versions, and holds a request back until all nodes have
-/// what it needs. [ServiceVersions] decides. Thread-safe; public for the simulator.
-///
-/// @hidden
+/// what it needs. [ServiceVersions] decides. Thread-safe.
 public final class ServiceUpgrade implements ClientNode.Versions {
     private static final long POLL_NANOS = 20_000_000;
     private static final long REFUSED_PAUSE_NANOS = 5_000_000_000L;
@@ -69,7 +69,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             Function<Duration, Runnable> send,
             Runnable reject) {}
 
-    ServiceUpgrade(
+    public ServiceUpgrade(
             GroupZero zero, NodeBoot self, StateMachineFactory factory, Scheduler scheduler) {
         this.zero = zero;
         this.self = self;
@@ -79,13 +79,13 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         proposeAtNanos = scheduler.nanos();
     }
 
-    void start() {
+    public void start() {
         if (hostsServices) {
             pollSoon();
         }
     }
 
-    void close() {
+    public void close() {
         closed = true;
     }
 
@@ -98,7 +98,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     }
 
     /// Why this node cannot apply the commands of others; empty if it can.
-    String trouble() {
+    public String trouble() {
         ServiceVersions versions = new ServiceVersions(zero.view());
         for (Map.Entry<String, Integer> service : hosted.entrySet()) {
             int active = versions.active(service.getKey());

@@ -8,7 +8,7 @@ RUN ln -s /opt/quorate-${VERSION}/bin/quorate /usr/local/bin/quorate \
     && useradd --uid 10001 --create-home --home-dir /var/lib/quorate quorate
 USER 10001
 VOLUME /var/lib/quorate
-# links and enrolment, snapshots, Redis, admin
-EXPOSE 7400/udp 7400/tcp 17400/udp 6379/tcp 8081/tcp
+# links and enrolment, snapshots, Redis Cluster, plain Redis, admin
+EXPOSE 7400/udp 7400/tcp 17400/udp 6379/tcp 6380/tcp 8081/tcp
 ENTRYPOINT ["quorate"]
 CMD ["start", "--dir", "/var/lib/quorate"]

@@ -1,6 +1,7 @@
 # Three nodes on one machine, to try Quorate out. Build the image first, see the Dockerfile, then:
 #   docker compose -f deploy/compose.yaml up --wait
 #   redis-cli -c -p 7001
+# Clients without Redis Cluster support use the ports 7000, 7100 and 7200, which are also sentinels.
 # The console is at http://127.0.0.1:8081, with this password:
 #   docker compose -f deploy/compose.yaml exec n1 cat /var/lib/quorate/cluster/node-1/admin.token
 # `down` keeps the data, `down --volumes` deletes it.
@@ -40,18 +41,18 @@ services:
   n1:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-1]
-    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7001"}
-    ports: ["127.0.0.1:7001:6379", "127.0.0.1:8081:8081"]
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7001", QUORATE_REDIS_PLAIN: "0.0.0.0:7000"}
+    ports: ["127.0.0.1:7001:6379", "127.0.0.1:7000:7000", "127.0.0.1:8081:8081"]
   n2:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-2]
-    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7002"}
-    ports: ["127.0.0.1:7002:6379"]
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7002", QUORATE_REDIS_PLAIN: "0.0.0.0:7100"}
+    ports: ["127.0.0.1:7002:6379", "127.0.0.1:7100:7100"]
   n3:
     <<: *node
     command: [start, --dir, /var/lib/quorate/cluster/node-3]
-    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7003"}
-    ports: ["127.0.0.1:7003:6379"]
+    environment: {QUORATE_MEMORY: 1536MiB, QUORATE_REDIS_ANNOUNCE: "127.0.0.1:7003", QUORATE_REDIS_PLAIN: "0.0.0.0:7200"}
+    ports: ["127.0.0.1:7003:6379", "127.0.0.1:7200:7200"]
 
 volumes:
   nodes:

@@ -12,7 +12,18 @@ spec:
   selector: {app: quorate}
   ports:
     - {name: redis, port: 6379}
+    - {name: redis-plain, port: 6380}
     - {name: admin, port: 8081}
+---
+# for clients without Redis Cluster support: any ready node serves all keys
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate-plain
+spec:
+  selector: {app: quorate}
+  ports:
+    - {name: redis-plain, port: 6380}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -90,12 +101,14 @@ spec:
             - {name: QUORATE_REDIS_LISTEN, value: "0.0.0.0:6379"}
             # clients in other namespaces follow redirections to this name
             - {name: QUORATE_REDIS_ANNOUNCE, value: "$(POD).quorate.$(NAMESPACE).svc:6379"}
+            - {name: QUORATE_REDIS_PLAIN, value: "0.0.0.0:6380"}
             - {name: QUORATE_ADMIN_LISTEN, value: "0.0.0.0:8081"}
           ports:
             - {name: links, containerPort: 7400, protocol: UDP}
             - {name: enrolment, containerPort: 7400}
             - {name: snapshots, containerPort: 17400, protocol: UDP}
             - {name: redis, containerPort: 6379}
+            - {name: redis-plain, containerPort: 6380}
             - {name: admin, containerPort: 8081}
           # a node with a large journal may take minutes until it responds
           startupProbe:

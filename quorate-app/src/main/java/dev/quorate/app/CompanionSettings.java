@@ -68,6 +68,9 @@ public final class CompanionSettings {
         if (setting == SettingKey.TRACING_RATIO || setting == SettingKey.TRACING_HEADERS_FILE) {
             return List.of(SettingKey.TRACING_ENDPOINT);
         }
+        if (setting == SettingKey.REDIS_SENTINEL_NAME) {
+            return List.of(SettingKey.REDIS_PLAIN);
+        }
         return switch (setting.section()) {
             case "redis", "tracing" -> REDIS;
             case "admin" -> List.of(SettingKey.ADMIN_LISTEN, SettingKey.ADMIN_TLS);

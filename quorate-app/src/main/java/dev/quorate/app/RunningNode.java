@@ -11,6 +11,7 @@ import dev.quorate.app.systemd.SystemdNotifier;
 import dev.quorate.app.tracing.TraceExporter;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.SettingStore;
 import dev.quorate.kv.client.TlsFiles;
 import dev.quorate.kv.client.UserStore;
 import dev.quorate.kv.engine.EngineFailure;
@@ -134,6 +135,8 @@ public final class RunningNode implements AutoCloseable {
         KvServerOptions options =
                 KvServerOptions.of(listeners)
                         .withUsers(UserStore.of(quorate.settings(), unconfirmed))
+                        .withSettings(SettingStore.of(quorate.settings()))
+                        .withSentinelName(config.text(SettingKey.REDIS_SENTINEL_NAME))
                         .withReads(config.doors().reads())
                         .withReadOnly(config.doors().readOnly())
                         .withOrder(

@@ -57,6 +57,9 @@ class ClientLibrariesIT {
     class Spring extends SpringCases {}
 
     @Nested
+    class Sentinel extends SentinelCases {}
+
+    @Nested
     class Redisson extends RedissonCases {}
 
     @Nested

@@ -57,6 +57,7 @@ class SecuredClusterIT {
             assertThat(printed)
                     .contains(
                             "\nworld\n",
+                            "\n6380\n",
                             "groups: 17 with a leader, 0 without",
                             "Joined cluster",
                             "\nagain\n");

@@ -44,6 +44,7 @@ public final class KvServer implements AutoCloseable {
     private static final WriteBufferWaterMark WRITE_BYTES =
             new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final long CLOSE_MILLIS = 2_000;
+    private static final long FOLLOW_MILLIS = 250;
 
     private final EventLoopGroup loops;
     private final ClientRegistry clients;
@@ -113,14 +114,18 @@ public final class KvServer implements AutoCloseable {
         channels.add(channel);
         InetSocketAddress address = (InetSocketAddress) channel.localAddress();
         addresses.put(listener.role(), address);
-        dispatcher.set(
+        CommandDispatcher served =
                 new CommandDispatcher(
                         // the dispatcher's callbacks never block
                         cluster.completingOn(Runnable::run),
                         options,
                         clients,
                         new KvServerOptions.Listener(
-                                listener.role(), listener.host(), address.getPort())));
+                                listener.role(), listener.host(), address.getPort()));
+        dispatcher.set(served);
+        var _ =
+                loops.scheduleWithFixedDelay(
+                        served::followCluster, 0, FOLLOW_MILLIS, TimeUnit.MILLISECONDS);
         channel.config().setAutoRead(true);
     }
 

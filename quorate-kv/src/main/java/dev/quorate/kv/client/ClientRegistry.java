@@ -23,7 +23,8 @@ public final class ClientRegistry {
     private final SlowLog slowLog;
     private final PubSub pubSub;
     private final Users users;
-    private final UserBroadcast broadcast;
+    private final SettingBroadcast broadcast;
+    private final EventSetting eventSetting;
     private final ScriptCache scripts = new ScriptCache();
     private final NodeScripts nodeScripts;
     private final AtomicLong lastId = new AtomicLong();
@@ -36,6 +37,7 @@ public final class ClientRegistry {
     /// Creates the registry of a server without clients.
     public ClientRegistry(Cluster cluster, KvServerOptions options) {
         this.pubSub = new PubSub(cluster);
+        this.eventSetting = new EventSetting(cluster, options.settings(), pubSub);
         this.nodeScripts = new NodeScripts(cluster, scripts);
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
@@ -48,8 +50,9 @@ public final class ClientRegistry {
         this.idle = options.idle();
         this.slowLog = new SlowLog(options.slowThreshold(), options.slowLogLength());
         this.broadcast =
-                new UserBroadcast(
+                new SettingBroadcast(
                         cluster,
+                        "quorate.kv.users",
                         () -> {
                             cluster.scheduler().join(users.confirm());
                             disconnectUsers();
@@ -158,6 +161,10 @@ public final class ClientRegistry {
 
     public Users users() {
         return users;
+    }
+
+    public EventSetting eventSetting() {
+        return eventSetting;
     }
 
     public PubSub pubSub() {

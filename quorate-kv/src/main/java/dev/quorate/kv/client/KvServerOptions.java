@@ -39,6 +39,8 @@ public final class KvServerOptions {
     private int slowLogLength = 128;
     private @Nullable TlsFiles tls;
     private UserStore users = UserStore.inMemory();
+    private SettingStore settings = SettingStore.inMemory();
+    private String sentinelName = "";
     private @Nullable CommandTracer tracer;
     private ReadLevel reads = ReadLevel.LINEARIZABLE;
     private ReadLevel readOnly = new ReadLevel.Bounded(READ_ONLY_MICROS);
@@ -187,6 +189,16 @@ public final class KvServerOptions {
         return with(copy -> copy.users = store);
     }
 
+    /// Copy that keeps `notify-keyspace-events` elsewhere. By default each server has its own.
+    public KvServerOptions withSettings(SettingStore store) {
+        return with(copy -> copy.settings = store);
+    }
+
+    /// Copy with the name of the master for Sentinel clients; empty for `mymaster`.
+    public KvServerOptions withSentinelName(String name) {
+        return with(copy -> copy.sentinelName = name);
+    }
+
     /// Copy whose server reports the times of sampled commands.
     public KvServerOptions withTracer(CommandTracer receiver) {
         return with(copy -> copy.tracer = receiver);
@@ -278,6 +290,14 @@ public final class KvServerOptions {
         return users;
     }
 
+    public SettingStore settings() {
+        return settings;
+    }
+
+    public String sentinelName() {
+        return sentinelName;
+    }
+
     /// Read level for leaders.
     public ReadLevel reads() {
         return reads;
@@ -308,6 +328,8 @@ public final class KvServerOptions {
         copy.reads = reads;
         copy.readOnly = readOnly;
         copy.users = users;
+        copy.settings = settings;
+        copy.sentinelName = sentinelName;
         copy.tls = tls;
         copy.tracer = tracer;
         change.accept(copy);

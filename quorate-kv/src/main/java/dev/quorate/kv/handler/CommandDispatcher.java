@@ -52,6 +52,7 @@ public final class CommandDispatcher {
 
     private final ScriptingCommands scripting;
     private final PubSubCommands pubSubCommands;
+    private final SentinelCommands sentinel;
     private final AclCommands aclCommands;
 
     private final ConfigCommands configCommands;
@@ -81,6 +82,7 @@ public final class CommandDispatcher {
         this.address =
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
         this.dataCommands = new DataCommands();
+        this.sentinel = new SentinelCommands(cluster, options, clients.pubSub(), listener);
         this.scripting = new ScriptingCommands(clients.scripts(), this::scope);
         this.aclCommands = new AclCommands(clients, table, cluster::version);
 
@@ -220,6 +222,19 @@ public final class CommandDispatcher {
 
     PubSubCommands pubSub() {
         return pubSubCommands;
+    }
+
+    SentinelCommands sentinel() {
+        return sentinel;
+    }
+
+    /// Applies changes of the cluster that subscribers must learn without a request. To be called
+    /// regularly; does not block.
+    public void followCluster() {
+        var _ = clients.eventSetting().refresh();
+        if (role == ListenerRole.PLAIN) {
+            var _ = sentinel.refresh();
+        }
     }
 
     AclCommands acl() {

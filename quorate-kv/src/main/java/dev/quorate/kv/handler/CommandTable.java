@@ -30,6 +30,7 @@ public final class CommandTable {
         PubSubCommands.COMMANDS.forEach(this::add);
         DatabaseCommands.COMMANDS.forEach(this::add);
         ReplicationCommands.COMMANDS.forEach(this::add);
+        SentinelCommands.COMMANDS.forEach(this::add);
         ServerCommands.COMMANDS.forEach(this::add);
     }
 

@@ -11,6 +11,8 @@ import dev.quorate.kv.pubsub.KeyspaceEvents;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.route.Plan;
+import dev.quorate.node.Scheduler;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// `CONFIG …`: the Redis settings that have an equivalent here.
 final class ConfigCommands {
+    private static final long REPLY_BYTES = 1 << 10;
+
     private final Map<String, String> settings = new TreeMap<>();
     private final ClientRegistry clients;
 
@@ -51,14 +56,15 @@ final class ConfigCommands {
     }
 
     /// `CONFIG SET name value …`. A setting that cannot change may be set to its present value.
-    private Reply set(List<Bytes> pairs) throws RefusedException {
+    private Plan set(List<Bytes> pairs, Scheduler scheduler) throws RefusedException {
         if (pairs.isEmpty() || pairs.size() % 2 != 0) {
             throw RefusedException.arity("config|set");
         }
+        KeyspaceEvents events = null;
         for (int i = 0; i < pairs.size(); i += 2) {
             String name = CommandSpec.lower(pairs.get(i));
             if (name.equals("notify-keyspace-events")) {
-                clients.pubSub().events(KeyspaceEvents.parse(pairs.get(i + 1).toUtf8()));
+                events = KeyspaceEvents.parse(pairs.get(i + 1).toUtf8());
                 continue;
             }
             String present = settings().get(name);
@@ -72,7 +78,24 @@ final class ConfigCommands {
                 change(name, Decimal.parse(pairs.get(i + 1)));
             }
         }
-        return Reply.OK;
+        return events == null ? new Plan.Answer(Reply.OK) : storing(events, scheduler);
+    }
+
+    private Plan storing(KeyspaceEvents events, Scheduler scheduler) {
+        return new Plan.Exclusive(
+                () -> CompletableFuture.supplyAsync(() -> store(events), scheduler::spawn),
+                REPLY_BYTES,
+                /* isRead= */ false);
+    }
+
+    private Reply store(KeyspaceEvents events) {
+        try {
+            clients.eventSetting().set(events);
+            return Reply.OK;
+        } catch (RuntimeException failure) {
+            return Reply.Unserved.unknown(
+                    "notify-keyspace-events may not be stored: " + failure.getMessage());
+        }
     }
 
     private void change(String name, OptionalLong number) throws RefusedException {
@@ -103,16 +126,21 @@ final class ConfigCommands {
         }
     }
 
-    Reply answer(List<Bytes> request) throws RefusedException {
+    Plan plan(CommandPlanner.Call call) throws RefusedException {
+        List<Bytes> request = call.request();
+        return CommandSpec.lower(request.get(1)).equals("set")
+                ? set(request.subList(2, request.size()), call.server().route().scheduler())
+                : new Plan.Answer(answer(request));
+    }
+
+    private Reply answer(List<Bytes> request) throws RefusedException {
         switch (CommandSpec.lower(request.get(1))) {
             case "get" -> {
                 if (request.size() < 3) {
                     throw RefusedException.arity("config|get");
                 }
             }
-            case "set" -> {
-                return set(request.subList(2, request.size()));
-            }
+
             case "resetstat" -> {
                 clients.commandStats().reset();
                 clients.liveCounters().resetErrorCodes();

@@ -109,11 +109,11 @@ final class ServerCommands {
                             .subcommands("get help resetstat rewrite set")
                             .doc("2.0.0", "O(N)", "Tells about the configuration.")
                             .differs(
-                                    "GET, RESETSTAT, and SET until the next start. Only settings"
-                                        + " with an equivalent here, of which timeout, maxclients,"
-                                        + " notify-keyspace-events and those of the slow log may"
-                                        + " change.")
-                            .runs(replying(call -> call.server().config().answer(call.request()))),
+                                    "GET, SET and RESETSTAT, for settings with an equivalent here."
+                                        + " notify-keyspace-events is stored for the cluster;"
+                                        + " timeout, maxclients and those of the slow log change on"
+                                        + " this node, until its next start.")
+                            .runs(call -> call.server().config().plan(call)),
                     SERVER.read("dbsize", 1, FAST)
                             .tips(CommandTip.ALL_SHARDS, CommandTip.SUM)
                             .alsoIn(AclCategory.KEYSPACE)

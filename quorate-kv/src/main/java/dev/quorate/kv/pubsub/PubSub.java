@@ -260,17 +260,32 @@ public final class PubSub {
         reached(topic, channel).flatMap(Set::stream).forEach(client -> client.fail(LOST));
     }
 
+    /// Sends a message of this node to its subscribers on the plain port, without a log entry.
+    public synchronized void announce(Bytes channel, Bytes content, boolean toPatterns) {
+        deliverByName(Topic.CHANNEL, channel, content, /* isHere= */ false);
+        if (toPatterns) {
+            deliverByPattern(channel, content, /* isHere= */ false);
+        }
+    }
+
     /// @param isHere whether to include subscribers that want only what this node leads
     private synchronized void deliver(Topic topic, Bytes channel, Bytes content, boolean isHere) {
+        deliverByName(topic, channel, content, isHere);
+        if (topic == Topic.CHANNEL) {
+            deliverByPattern(channel, content, isHere);
+        }
+    }
+
+    private void deliverByName(Topic topic, Bytes channel, Bytes content, boolean isHere) {
         List<Reply> message =
                 List.of(
                         Reply.text(topic.message()),
                         new Reply.Bulk(channel),
                         new Reply.Bulk(content));
         send(of(topic).getOrDefault(channel, Set.of()), message, isHere);
-        if (topic != Topic.CHANNEL) {
-            return;
-        }
+    }
+
+    private void deliverByPattern(Bytes channel, Bytes content, boolean isHere) {
         for (Map.Entry<Bytes, Set<Subscriber>> pattern : of(Topic.PATTERN).entrySet()) {
             if (new Glob(pattern.getKey()).matches(channel)) {
                 send(
@@ -314,16 +329,19 @@ public final class PubSub {
         return events.text();
     }
 
-    /// Changes the setting until the next start.
-    public void events(KeyspaceEvents wanted) {
+    /// Changes the setting on this node.
+    ///
+    /// @return completes when no later event will be missed
+    public CompletableFuture<Void> changeEvents(KeyspaceEvents wanted) {
         boolean hasSubscribers;
         synchronized (this) {
             events = wanted;
-            hasSubscribers = subscribers.values().stream().anyMatch(all -> !all.isEmpty());
+            hasSubscribers =
+                    joining > 0 || subscribers.values().stream().anyMatch(all -> !all.isEmpty());
         }
-        if (hasSubscribers && notifies()) {
-            var _ = keyChanges.start();
-        }
+        return hasSubscribers && notifies()
+                ? keyChanges.start()
+                : CompletableFuture.completedFuture(null);
     }
 
     private synchronized void eventsLost() {

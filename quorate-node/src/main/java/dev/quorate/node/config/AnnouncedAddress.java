@@ -7,6 +7,7 @@ import java.net.SocketException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,44 @@ public final class AnnouncedAddress {
     /// Purpose under which group 0 has the address of [#redisReplica].
     public static final String REDIS_REPLICA = "redis-replica";
 
+    /// Purpose under which group 0 has the address of [#redisPlain].
+    public static final String REDIS_PLAIN = "redis-plain";
+
     private AnnouncedAddress() {}
+
+    /// The `host:port` announced to Sentinel clients; empty for none. The host is chosen as for
+    /// [#redisReplica], but a loopback address stays: no other one leads to it.
+    public static String redisPlain(QuorateConfig.Doors doors) {
+        String plain = doors.redisPlain();
+        InetAddress listened = plain.isEmpty() ? null : literal(plain);
+        if (plain.isEmpty() || (listened != null && listened.isLoopbackAddress())) {
+            return plain;
+        }
+        if (!doors.redisAnnounce().isEmpty()) {
+            return withHostOf(doors.redisAnnounce(), plain);
+        }
+        if (listened == null || !listened.isAnyLocalAddress()) {
+            return plain;
+        }
+        return doors.redis().isEmpty()
+                ? onMachine(plain, listened, machineAddresses())
+                        .orElse(withHostOf("127.0.0.1:", plain))
+                : withHostOf(redis(doors), plain);
+    }
+
+    private static String withHostOf(String other, String address) {
+        return other.substring(0, other.lastIndexOf(':'))
+                + address.substring(address.lastIndexOf(':'));
+    }
+
+    /// Replaces the wildcard of an address by the first suitable one of this machine.
+    private static Optional<String> onMachine(
+            String address, InetAddress wildcard, List<InetAddress> machine) {
+        return machine.stream()
+                .filter(host -> !(wildcard instanceof Inet4Address) || host instanceof Inet4Address)
+                .findFirst()
+                .map(host -> withHostOf(text(host) + ":", address));
+    }
 
     /// The `host:port` announced to Redis clients for reads from replicas; empty for none.
     ///
@@ -34,9 +72,7 @@ public final class AnnouncedAddress {
         if (!wildcard && doors.redisAnnounce().isEmpty()) {
             return replica;
         }
-        String announced = redis(doors);
-        return announced.substring(0, announced.lastIndexOf(':'))
-                + replica.substring(replica.lastIndexOf(':'));
+        return withHostOf(redis(doors), replica);
     }
 
     /// The `host:port` announced to Redis clients; empty on a node without a Redis listener.
@@ -55,12 +91,7 @@ public final class AnnouncedAddress {
         if (listened == null || !listened.isAnyLocalAddress()) {
             return doors.redis();
         }
-        boolean onlyIpv4 = listened instanceof Inet4Address;
-        String port = doors.redis().substring(doors.redis().lastIndexOf(':'));
-        return machine.get().stream()
-                .filter(address -> !onlyIpv4 || address instanceof Inet4Address)
-                .findFirst()
-                .map(address -> text(address) + port)
+        return onMachine(doors.redis(), listened, machine.get())
                 .orElseThrow(() ->
                         new ConfigRefused(
                                 "redis.listen = \"%s\" is not an address that clients can connect to,"

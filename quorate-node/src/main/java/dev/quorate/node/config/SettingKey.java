@@ -180,6 +180,12 @@ public enum SettingKey {
             "",
             "listen address for Redis clients that do not support Redis Cluster (TCP): this node"
                     + " forwards their commands"),
+    REDIS_SENTINEL_NAME(
+            "redis.sentinel-name",
+            SettingType.NAME,
+            "",
+            "name of the master for Sentinel clients on redis.plain, equal on all nodes; if empty,"
+                    + " mymaster"),
     REDIS_REPLICA(
             "redis.replica",
             SettingType.ADDRESS,

@@ -31,6 +31,7 @@ enum SettingType {
     PORT("a port from 0 to 65535, or auto"),
     URL("a URL such as http://127.0.0.1:4318, without user and password, or nothing"),
     RATIO("a number from 0 to 1"),
+    NAME("a name without spaces, or nothing"),
     FILE("a path, relative to the node's directory or absolute, or nothing");
 
     private static final Pattern HOST_PORT =
@@ -72,6 +73,7 @@ enum SettingType {
                     text.equals("auto")
                             || (text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX);
             case FILE -> isPath(text);
+            case NAME -> text.chars().allMatch(letter -> letter > ' ');
             case URL -> text.isEmpty() || isUrl(text);
             case RATIO -> text.matches("0|1|[01]?\\.\\d{1,15}") && Double.parseDouble(text) <= 1;
         };
@@ -84,7 +86,7 @@ enum SettingType {
             case INTERVAL, ENGINE, TRANSPORT, ORDER, ADMISSION, CONSISTENCY, FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
             case AUTOMATIC_SIZE, AUTOMATIC_COUNT -> value.equalsIgnoreCase("auto") ? "auto" : value;
-            case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO -> value;
+            case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO, NAME -> value;
         };
     }
 

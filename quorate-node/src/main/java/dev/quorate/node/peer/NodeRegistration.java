@@ -122,6 +122,7 @@ public final class NodeRegistration {
         SortedMap<String, String> others = new TreeMap<>(recorded.addresses());
         put(others, "admin", config.doors().admin());
         put(others, AnnouncedAddress.REDIS_REPLICA, AnnouncedAddress.redisReplica(config.doors()));
+        put(others, AnnouncedAddress.REDIS_PLAIN, AnnouncedAddress.redisPlain(config.doors()));
         String enrol = config.links().enrol();
         put(others, "enrol", enrol.equals(config.links().listen()) ? "" : enrol);
         return new NodeInfo(

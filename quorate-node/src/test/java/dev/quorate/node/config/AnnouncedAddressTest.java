@@ -75,6 +75,22 @@ class AnnouncedAddressTest {
         assertThat(replica("", "10.0.0.1:7011", "")).isEmpty();
     }
 
+    @Test
+    void thePlainPortIsAnnouncedWhereClientsReachIt() {
+        assertThat(plain("10.0.0.1:1", "0.0.0.0:2", "")).isEqualTo("10.0.0.1:2");
+        assertThat(plain("", "10.0.0.1:2", "")).isEqualTo("10.0.0.1:2");
+        assertThat(plain("", "0.0.0.0:2", "redis1.test:3")).isEqualTo("redis1.test:2");
+        assertThat(plain("0.0.0.0:1", "127.0.0.1:2", "redis1.test:3")).isEqualTo("127.0.0.1:2");
+        assertThat(plain("", "0.0.0.0:2", "")).endsWith(":2").doesNotStartWith("0.0.0.0");
+        assertThat(plain("10.0.0.1:1", "", "")).isEmpty();
+    }
+
+    private static String plain(String listen, String plain, String announce) {
+        return AnnouncedAddress.redisPlain(
+                new QuorateConfig.Doors(
+                        listen, ReadLevel.LOCAL, "", "memory", announce, plain, ""));
+    }
+
     private static String replica(String listen, String replica, String announce) {
         return AnnouncedAddress.redisReplica(
                 new QuorateConfig.Doors(

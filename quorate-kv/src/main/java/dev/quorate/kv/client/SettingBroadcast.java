@@ -15,17 +15,14 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
 
-/// Makes the other nodes enforce a change of users before it is acknowledged. Otherwise they would
-/// honour a revoked right until group 0 reaches them. Thread-safe.
-final class UserBroadcast {
-    private static final Duration DEADLINE = Duration.ofSeconds(3);
+/// Makes the other nodes apply a change of users or of a setting before it is acknowledged.
+/// Otherwise they would keep the old value, such as a revoked right, until group 0 reaches them.
+/// Thread-safe.
+final class SettingBroadcast {
+    static final Duration DEADLINE = Duration.ofSeconds(3);
 
     /// Its request and result are empty.
-    private record Refresh(Runnable action) implements NodeOperation<Bytes, Bytes> {
-        @Override
-        public String name() {
-            return "quorate.kv.users";
-        }
+    private record Refresh(String name, Runnable action) implements NodeOperation<Bytes, Bytes> {
 
         @Override
         public Codec<Bytes> requests() {
@@ -47,18 +44,19 @@ final class UserBroadcast {
     private final Cluster cluster;
     private final Refresh refresh;
 
-    /// @param enforce confirms the users of this node, and applies them to its clients; blocks
-    UserBroadcast(Cluster cluster, Runnable enforce) {
+    /// @param operation its name, equal on all nodes
+    /// @param enforce waits for the present value, and applies it to the clients of this node
+    SettingBroadcast(Cluster cluster, String operation, Runnable enforce) {
         this.cluster = cluster;
-        refresh = new Refresh(enforce);
+        refresh = new Refresh(operation, enforce);
         Queries queries = cluster.queries();
         if (queries != null) {
             queries.replace(refresh);
         }
     }
 
-    /// Blocks until the reachable nodes enforce the present users. A node that does not reply gets
-    /// them from group 0, or stops serving when its confirmation is too old.
+    /// Blocks until the reachable nodes enforce the present value. A node that does not reply gets
+    /// it from group 0.
     void await() {
         Queries queries = cluster.queries();
         List<NodeId> others = cluster.view().otherLiveNodes();

@@ -34,6 +34,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
         for: 5m
         annotations: {summary: "Backups or the archive do not work: run quorate health"}
+      - alert: QuorateQuotaLow
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"quota-low"}) > 0
+        for: 5m
+        annotations: {summary: "A quota of group 0 is nearly used up: run quorate health"}
       - alert: QuorateSecurity
         expr: max by (job, kind, severity) (quorate_problems{kind=~"certificate-expires|security-differs"}) > 0
         for: 5m

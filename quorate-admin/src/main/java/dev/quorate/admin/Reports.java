@@ -94,6 +94,7 @@ final class Reports {
                 Readiness.of(view, status.lifecycle(), listener.state()).ready(),
                 status,
                 view,
+                quorate.metadata().view(),
                 quorate.links(),
                 disk,
                 archive,

@@ -93,6 +93,13 @@ public sealed interface CoordinationCall {
         }
     }
 
+    /// Removes a sequence, if it exists.
+    record Drop(String sequence) implements CoordinationCall {
+        public Drop {
+            requireName(sequence);
+        }
+    }
+
     /// Ends a holding at once. If it has a value in the registry, waits for its removal, which
     /// continues after the limit.
     record Release(long holding) implements CoordinationCall {}
@@ -115,7 +122,7 @@ public sealed interface CoordinationCall {
         return switch (this) {
             case Lock _, Enlist _, AwaitFirst _, AwaitBarrier _ -> Scope.SESSION;
             case Hold _, Drain _ -> Scope.LEASES;
-            case Commit _, Take _, Next _, Release _ -> Scope.ENTRIES;
+            case Commit _, Take _, Next _, Drop _, Release _ -> Scope.ENTRIES;
             case Close(Scope closed) -> closed;
         };
     }

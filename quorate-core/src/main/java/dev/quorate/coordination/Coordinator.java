@@ -7,6 +7,7 @@ import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.types.Moment;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -30,6 +31,7 @@ public final class Coordinator {
 
     private static final Duration LIMIT_MAX = Duration.ofDays(100 * 365);
     private static final int RELEASES_MAX = 2_000;
+    private static final int BLOCKS_UNSWEPT = 64;
 
     private record Running(PendingCall call, PendingCall.Steps steps) {}
 
@@ -46,6 +48,7 @@ public final class Coordinator {
     private DescriptorTable checkedDrains = DescriptorTable.EMPTY;
     private Validity checked = Validity.NONE;
     private boolean isStopped;
+    private int blocksAfterSweep;
 
     /// Creates a coordinator that holds nothing.
     ///
@@ -116,6 +119,8 @@ public final class Coordinator {
                         yield call::isFinished;
                     }
                     case CoordinationCall.Next(String sequence) -> next(call, sequence);
+                    case CoordinationCall.Drop(String sequence) ->
+                            new DropSteps(context, call, sequence);
                     case CoordinationCall.Release(long holding) -> release(call, holding);
                     case CoordinationCall.Close _ -> close(call);
                 };
@@ -138,7 +143,24 @@ public final class Coordinator {
         return allocators.computeIfAbsent(name, _ -> new SequenceAllocator(context, session, name));
     }
 
+    /// Forgets the blocks of dropped sequences whenever the number of blocks has doubled.
+    private void sweepBlocks() {
+        if (blocks.size() > 2 * blocksAfterSweep + BLOCKS_UNSWEPT) {
+            blocks.keySet()
+                    .removeIf(name ->
+                            !allocators.containsKey(name)
+                                    && context.view.registry().value(SequenceEntries.keyOf(name))
+                                            == null);
+            blocksAfterSweep = blocks.size();
+        }
+    }
+
+    int blockCount() {
+        return blocks.size();
+    }
+
     private PendingCall.Steps next(PendingCall call, String sequence) {
+        sweepBlocks();
         SequenceAllocator.Block block =
                 blocks.computeIfAbsent(sequence, _ -> new SequenceAllocator.Block());
         if (!block.serve(call, context.view)) {

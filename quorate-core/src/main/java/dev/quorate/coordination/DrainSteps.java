@@ -142,6 +142,7 @@ final class DrainSteps implements PendingCall.Steps {
             phase = Phase.ENDED;
         } else if (proposal.isRefused()
                 && proposal.refusal().outcome().retry() == Outcome.Retry.LATER) {
+            call.mayHaveEffect = mayBeComplete; // the attempt is withdrawn, or expires
             call.fail(proposal.refusal());
             withdraw();
         } else if (context.isDue(renewNanos)) {

@@ -6,11 +6,11 @@ import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.RegistryChange;
-import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +27,13 @@ final class SequenceAllocator {
     private static final String TURN = "sequence-turn";
     private static final int CONFLICTS_MAX = 3;
     private static final long YIELD_NANOS = SECOND_NANOS / 2;
+
+    private static final CallResult.Refused FULL =
+            new CallResult.Refused(
+                    Outcome.Code.REFUSED,
+                    Outcome.Retry.LATER,
+                    "the registry is full: there is no room for this sequence. "
+                            + MetadataQuota.SEQUENCES.remedy());
 
     /// Numbers that this node has taken and not given out.
     static final class Block {
@@ -59,6 +66,8 @@ final class SequenceAllocator {
     private @Nullable RetriedProposal proposal;
     private @Nullable RegistryClaim turn;
     private long from = -1;
+    private @Nullable RegistryValue fromValue;
+    private long to;
     private int conflicts;
     private long retryNanos;
     private long yieldUntilNanos = Long.MAX_VALUE;
@@ -101,7 +110,9 @@ final class SequenceAllocator {
         }
         if (proposal == null
                 && context.view.founded()
-                && (highWater() != from || context.isDue(retryNanos))
+                && (highWater() != from
+                        || !Objects.equals(lastValue(), fromValue)
+                        || context.isDue(retryNanos))
                 && !yields()) {
             propose();
         }
@@ -112,6 +123,10 @@ final class SequenceAllocator {
         return name.isEmpty()
                 ? context.view.surrogateHighWater()
                 : IssuedNumbers.last(context.view, name);
+    }
+
+    private @Nullable RegistryValue lastValue() {
+        return name.isEmpty() ? null : SequenceEntries.lastValue(context.view, name);
     }
 
     private String queueName() {
@@ -130,6 +145,7 @@ final class SequenceAllocator {
     private void propose() {
         yieldUntilNanos = Long.MAX_VALUE;
         from = highWater();
+        fromValue = lastValue();
         long last = from;
         boolean fillsBlock = false;
         proposed.clear();
@@ -153,21 +169,15 @@ final class SequenceAllocator {
             }
         }
         if (last > from) {
+            to = last;
             proposal = new RetriedProposal(context, entry(last));
         }
     }
 
     private MetadataEntry entry(long last) {
-        if (name.isEmpty()) {
-            return new MetadataEntry.SurrogateAlloc(from, last);
-        }
-        RegistryKey key = new RegistryKey(IssuedNumbers.SEQUENCE, name, "");
-        RegistryValue value = context.view.registry().value(key);
-        return new RegistryChange.Put(
-                key,
-                Bytes.utf8(Long.toString(last)),
-                /* owner= */ null,
-                value == null ? RegistryChange.ABSENT : value.changedIndex());
+        return name.isEmpty()
+                ? new MetadataEntry.SurrogateAlloc(from, last)
+                : SequenceEntries.advancing(context.view, name, last);
     }
 
     private void ended(RetriedProposal ended) {
@@ -183,6 +193,10 @@ final class SequenceAllocator {
             proposed.forEach(waiter -> waiter.call.mayHaveEffect = false);
         }
         if (ended.isRefused()
+                && !name.isEmpty()
+                && SequenceEntries.isFull(context.view, name, to)) {
+            proposed.forEach(waiter -> waiter.call.fail(FULL));
+        } else if (ended.isRefused()
                 && ++conflicts >= CONFLICTS_MAX
                 && (turn == null || turn.state == RegistryClaim.State.ENDED)) {
             turn = session.claim(TURN, queueName(), Bytes.EMPTY, context.nanos + BACKGROUND_NANOS);

@@ -223,4 +223,9 @@ public final class CatalogHistory {
     public String toString() {
         return "CatalogHistory[" + entries.size() + " entries after " + begins + "]";
     }
+
+    /// What counts towards [#BYTES_MAX].
+    long bytes() {
+        return bytes;
+    }
 }

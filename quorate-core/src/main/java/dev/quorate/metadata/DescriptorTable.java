@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +15,7 @@ public final class DescriptorTable {
     /// Maximum number of leases.
     public static final int LEASES_MAX = 65_536;
 
-    /// Maximum number of drains.
+    /// Maximum number of attempts to drain; before cluster version 5, also of drains.
     public static final int DRAINS_MAX = 4096;
 
     private static final NodeId FIRST_NODE = new NodeId(1);
@@ -76,7 +77,7 @@ public final class DescriptorTable {
     /// @param leases ascending by descriptor and node, at most one for each pair
     /// @param drains ascending by descriptor, at most one for each
     public DescriptorTable(List<DescriptorLease> leases, List<Drain> drains) {
-        if (leases.size() > LEASES_MAX || drains.size() > DRAINS_MAX) {
+        if (leases.size() > LEASES_MAX || drains.size() > drainsMax(ClusterVersion.LATEST)) {
             throw new IllegalArgumentException("too many leases or drains");
         }
         SortedTable<Key, DescriptorLease> byKey = SortedTable.empty();
@@ -98,6 +99,11 @@ public final class DescriptorTable {
         this.leases = byKey;
         this.drains = byDescriptor;
         this.attempts = SortedTable.empty();
+    }
+
+    /// Maximum number of drains at a cluster version.
+    public static int drainsMax(int version) {
+        return version < ClusterVersion.V5 ? DRAINS_MAX : 4 * DRAINS_MAX;
     }
 
     /// All leases by descriptor and node; may include expired ones.

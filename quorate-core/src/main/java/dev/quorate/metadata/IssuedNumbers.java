@@ -26,7 +26,7 @@ public final class IssuedNumbers {
 
     /// The last number of a sequence that may have been issued.
     public static long last(MetadataView view, String sequence) {
-        RegistryValue value = view.registry().value(new RegistryKey(SEQUENCE, sequence, ""));
+        RegistryValue value = SequenceEntries.lastValue(view, sequence);
         return Math.max(
                 floor(view.settings()), value == null ? 0 : number(value.content().toUtf8()));
     }

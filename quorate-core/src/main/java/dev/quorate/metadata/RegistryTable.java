@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,25 +10,50 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryTable {
     /// The registry before the first value.
     public static final RegistryTable EMPTY =
-            new RegistryTable(SortedTable.empty(), SortedTable.empty(), 0);
+            new RegistryTable(SortedTable.empty(), SortedTable.empty(), Usage.NONE, Usage.NONE);
 
-    /// Maximum number of values.
+    /// Maximum number of values. From cluster version 5 on, sequences have a quota of their own, of
+    /// the same size.
     public static final int VALUES_MAX = 65_536;
 
     /// Maximum size of all values, in bytes.
     public static final int BYTES_MAX = 8 << 20;
 
+    private static final int DIGITS_MAX = 19;
+
     private final SortedTable<RegistryKey, RegistryValue> values;
     private final SortedTable<NodeId, NodeSession> sessions;
-    private final long bytes;
+    private final Usage all;
+    private final Usage sequences;
+
+    /// Tombstones of sequences are few, and do not count: a drop must work when the quota is full.
+    private record Usage(int count, long bytes) {
+        static final Usage NONE = new Usage(0, 0);
+
+        static Usage of(@Nullable RegistryValue value) {
+            return value == null || SequenceEntries.isTombstone(value.key())
+                    ? NONE
+                    : new Usage(1, value.bytes());
+        }
+
+        Usage plus(Usage other) {
+            return new Usage(count + other.count, bytes + other.bytes);
+        }
+
+        Usage minus(Usage other) {
+            return new Usage(count - other.count, bytes - other.bytes);
+        }
+    }
 
     private RegistryTable(
             SortedTable<RegistryKey, RegistryValue> values,
             SortedTable<NodeId, NodeSession> sessions,
-            long bytes) {
+            Usage all,
+            Usage sequences) {
         this.values = values;
         this.sessions = sessions;
-        this.bytes = bytes;
+        this.all = all;
+        this.sequences = sequences;
     }
 
     /// The value with this key; null if there is none.
@@ -62,31 +88,62 @@ public final class RegistryTable {
         return sessions.values();
     }
 
-    /// Whether there is no room for a new value, or for one that is larger than before.
+    /// Like [#isFull(RegistryValue,int)] at cluster version 4.
     public boolean isFull(RegistryValue next) {
-        RegistryValue old = values.get(next.key());
-        int more = next.bytes() - (old == null ? 0 : old.bytes());
-        return (old == null && values.size() >= VALUES_MAX)
-                || (more > 0 && bytes + more > BYTES_MAX);
+        return isFull(next, ClusterVersion.V4);
+    }
+
+    /// Whether there is no room for a new value, or for one that is larger than before. From
+    /// cluster version 5 on, the number of an existing sequence may always grow.
+    public boolean isFull(RegistryValue next, int version) {
+        Usage more = Usage.of(next).minus(Usage.of(values.get(next.key())));
+        boolean isSequence = isSequence(next.key());
+        if (version >= ClusterVersion.V5
+                && isSequence
+                && more.count == 0
+                && next.content().length() <= DIGITS_MAX) {
+            return false;
+        }
+        Usage after = usage(isSequence, version).plus(more);
+        return (more.count > 0 && after.count > VALUES_MAX)
+                || (more.bytes > 0 && after.bytes > BYTES_MAX);
+    }
+
+    /// The used part of a quota.
+    double used(boolean isSequence, int version) {
+        Usage usage = usage(isSequence, version);
+        return Math.min(
+                1, Math.max((double) usage.count / VALUES_MAX, (double) usage.bytes / BYTES_MAX));
+    }
+
+    private Usage usage(boolean isSequence, int version) {
+        if (version < ClusterVersion.V5) {
+            return all;
+        }
+        return isSequence ? sequences : all.minus(sequences);
+    }
+
+    private static boolean isSequence(RegistryKey key) {
+        return key.kind().equals(IssuedNumbers.SEQUENCE);
     }
 
     public RegistryTable with(RegistryValue value) {
-        RegistryValue old = values.get(value.key());
-        return new RegistryTable(
-                values.with(value.key(), value),
-                sessions,
-                bytes + value.bytes() - (old == null ? 0 : old.bytes()));
+        return changed(value.key(), values.with(value.key(), value));
     }
 
     public RegistryTable without(RegistryKey key) {
-        RegistryValue old = values.get(key);
-        return old == null
-                ? this
-                : new RegistryTable(values.without(key), sessions, bytes - old.bytes());
+        return values.get(key) == null ? this : changed(key, values.without(key));
+    }
+
+    private RegistryTable changed(RegistryKey key, SortedTable<RegistryKey, RegistryValue> next) {
+        Usage more = Usage.of(next.get(key)).minus(Usage.of(values.get(key)));
+        return new RegistryTable(
+                next, sessions, all.plus(more), isSequence(key) ? sequences.plus(more) : sequences);
     }
 
     public RegistryTable with(NodeSession session) {
-        return new RegistryTable(values, sessions.with(session.boot().node(), session), bytes);
+        return new RegistryTable(
+                values, sessions.with(session.boot().node(), session), all, sequences);
     }
 
     /// A copy without the session of a node's starts before `incarnation`, and without the values
@@ -96,7 +153,7 @@ public final class RegistryTable {
         if (session == null || session.boot().incarnation() >= incarnation) {
             return this;
         }
-        RegistryTable next = new RegistryTable(values, sessions.without(node), bytes);
+        RegistryTable next = new RegistryTable(values, sessions.without(node), all, sequences);
         for (RegistryValue value : values.values()) {
             if (session.boot().equals(value.owner())) {
                 next = next.without(value.key());

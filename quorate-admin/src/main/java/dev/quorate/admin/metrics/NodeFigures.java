@@ -1,6 +1,7 @@
 package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.backup.ArchiveProgress;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.QueryStatus;
@@ -23,6 +24,7 @@ public record NodeFigures(
         boolean ready,
         NodeStatus status,
         ClusterView view,
+        MetadataView metadata,
         List<LinkStats> links,
         DiskUsage disk,
         ArchiveProgress archive,

@@ -2,10 +2,12 @@ package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
+import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.node.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The metrics from the list of problems. Every node reports those of the whole cluster.
 final class ProblemMetrics {
@@ -17,6 +19,13 @@ final class ProblemMetrics {
                             List.of("kind", "severity"),
                             "Problems of the whole cluster, as `quorate health` lists them.",
                             ProblemMetrics::counts),
+                    new Metric(
+                            "quorate_metadata_quota_used_ratio",
+                            Kind.GAUGE,
+                            List.of("quota"),
+                            "Used part of each quota in group 0: locks, sequences, leases, drains,"
+                                    + " settings, catalog.",
+                            ProblemMetrics::quotas),
                     new Metric(
                             "quorate_tls_expiration_timestamp_seconds",
                             Kind.GAUGE,
@@ -41,6 +50,13 @@ final class ProblemMetrics {
                                             .toList()));
 
     private ProblemMetrics() {}
+
+    private static List<Sample> quotas(NodeFigures from) {
+        long nowMicros = System.currentTimeMillis() * 1_000;
+        return Stream.of(MetadataQuota.values())
+                .map(quota -> Sample.of(quota.used(from.metadata(), nowMicros), quota.label()))
+                .toList();
+    }
 
     /// Also the zeros, so that the series of a solved problem does not vanish.
     private static List<Sample> counts(NodeFigures from) {

@@ -13,6 +13,7 @@ import dev.quorate.metadata.DescriptorLease;
 import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
+import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.types.NodeId;
@@ -154,11 +155,13 @@ final class DescriptorRules {
             }
             expiresAtMicros = Math.max(expiresAtMicros, known.expiresAtMicros());
         }
-        if (known == null && draft.descriptors.drainCount() >= DescriptorTable.DRAINS_MAX) {
+        int drainsMax = DescriptorTable.drainsMax(draft.version);
+        if (known == null && draft.descriptors.drainCount() >= drainsMax) {
             draft.descriptors = draft.descriptors.swept(draft.nowMicros);
-            if (draft.descriptors.drainCount() >= DescriptorTable.DRAINS_MAX) {
+            if (draft.descriptors.drainCount() >= drainsMax) {
                 return new Rejected(
-                        LIMIT_REACHED, DescriptorTable.DRAINS_MAX + " descriptors drain");
+                        LIMIT_REACHED,
+                        drainsMax + " descriptors drain. " + MetadataQuota.DRAINS.remedy());
             }
         }
         draft.descriptors =

@@ -85,7 +85,7 @@ public final class RegistryRules {
                         : known.createdIndex();
         RegistryValue next =
                 new RegistryValue(put.key(), put.content(), owner, created, draft.index);
-        if (draft.registry.isFull(next)) {
+        if (draft.registry.isFull(next, draft.version)) {
             return new Rejected(
                     LIMIT_REACHED,
                     "the registry is full: at most %d values of %d bytes together"

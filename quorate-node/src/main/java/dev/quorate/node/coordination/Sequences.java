@@ -45,6 +45,13 @@ public final class Sequences {
         return take(new CoordinationCall.Take(/* sequence= */ null, count));
     }
 
+    /// Removes a sequence, if it exists, and frees its part of the quota. Its numbers are not given
+    /// out again: a later sequence of that name begins above them, and one of another name may.
+    /// Needs cluster version 5.
+    public void drop(String sequence) {
+        var _ = metadata.call(new CoordinationCall.Drop(sequence));
+    }
+
     private NumberRange take(CoordinationCall.Take take) {
         long first = metadata.call(take).value();
         return new NumberRange(first, first + take.count() - 1);

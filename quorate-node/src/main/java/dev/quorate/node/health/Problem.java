@@ -43,7 +43,8 @@ public record Problem(
         ARCHIVE_STOPPED,
         ARCHIVE_LAGS,
         BACKUP_OVERDUE,
-        BACKUP_FAILED;
+        BACKUP_FAILED,
+        QUOTA_LOW;
 
         /// Such as `node-down`.
         public String label() {

@@ -9,6 +9,7 @@ import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.node.health.Problem.Severity;
@@ -235,5 +236,17 @@ class ProblemRulesTest {
         second.security = List.of(new HostFacts.Guard("redis.tls-cert", "not set"));
         assertThat(only(Kind.SECURITY_DIFFERS).sentence())
                 .isEqualTo("The nodes differ in redis.tls-cert: not set on n2; set on n1.");
+    }
+
+    @Test
+    void aQuotaIsReportedBeforeItIsFull() {
+        for (int i = 0; i < 11_000; i++) {
+            apply(SequenceEntries.advancing(view, i + "s".repeat(250), 1));
+        }
+
+        Problem problem = only(Kind.QUOTA_LOW);
+        assertThat(problem.severity()).isEqualTo(Problem.Severity.WARNING);
+        assertThat(problem.subject()).isEqualTo("sequences");
+        assertThat(problem.remedy()).contains("drop");
     }
 }

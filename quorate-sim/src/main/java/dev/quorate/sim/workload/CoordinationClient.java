@@ -149,6 +149,10 @@ public final class CoordinationClient {
 
     private void take() {
         String sequence = random.chance(0.8) ? "s" : null;
+        if (sequence != null && random.chance(0.3)) {
+            call(new CoordinationCall.Drop(sequence), (_, _) -> {});
+            return;
+        }
         long count = 1L + random.nextInt(3);
         call(
                 sequence != null && count == 1

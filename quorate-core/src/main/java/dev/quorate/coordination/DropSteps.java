@@ -1,0 +1,79 @@
+package dev.quorate.coordination;
+
+import static dev.quorate.coordination.CoordinationContext.TICK;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.SequenceEntries;
+import dev.quorate.types.ClusterVersion;
+
+/// Drops a sequence: reads its current state, and removes it on condition that it is unchanged.
+final class DropSteps implements PendingCall.Steps {
+    /// Other sequences may continue above a dropped one, and must have numbers left.
+    private static final long LAST_MAX = 1L << 62;
+
+    private final CoordinationContext context;
+    private final PendingCall call;
+    private final String sequence;
+    private RetriedProposal proposal;
+    private boolean isReading = true;
+    private boolean isInDoubt;
+
+    DropSteps(CoordinationContext context, PendingCall call, String sequence) {
+        this.context = context;
+        this.call = call;
+        this.sequence = sequence;
+        proposal = new RetriedProposal(context, TICK, call.untilNanos);
+    }
+
+    @Override
+    public boolean advance() {
+        if (call.isFinished()) {
+            return true;
+        }
+        boolean hasEnded = proposal.advance();
+        call.mayHaveEffect = isInDoubt || (!isReading && proposal.mayBeApplied());
+        if (!hasEnded) {
+            return false;
+        }
+        if (isReading && proposal.isVisible()) {
+            drop();
+        } else if (!isReading && proposal.isApplied()) {
+            call.finish(PendingCall.DONE);
+        } else if (!isReading && proposal.isRefused()) {
+            isInDoubt = call.mayHaveEffect;
+            isReading = true;
+            proposal = new RetriedProposal(context, TICK, call.untilNanos);
+        } else {
+            call.fail(proposal.refusal());
+        }
+        return call.isFinished();
+    }
+
+    private void drop() {
+        MetadataEntry entry = SequenceEntries.dropping(context.view, sequence);
+        if (context.view.version() < ClusterVersion.V5) {
+            call.fail(
+                    new CallResult.Refused(
+                            Outcome.Code.UNSUPPORTED,
+                            Outcome.Retry.LATER,
+                            "dropping a sequence needs cluster version 5: finish the upgrade"
+                                    + " first"));
+        } else if (entry == null) {
+            call.finish(PendingCall.DONE);
+        } else if (IssuedNumbers.last(context.view, sequence) > LAST_MAX) {
+            call.fail(
+                    new CallResult.Refused(
+                            Outcome.Code.INVALID,
+                            Outcome.Retry.NEVER,
+                            "sequence "
+                                    + sequence
+                                    + " has passed 2^62, and must be kept: new sequences would have"
+                                    + " too few numbers above it"));
+        } else {
+            isReading = false;
+            proposal = new RetriedProposal(context, entry, call.untilNanos);
+        }
+    }
+}

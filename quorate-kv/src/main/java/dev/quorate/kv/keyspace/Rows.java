@@ -42,7 +42,9 @@ public final class Rows {
     private static final byte EXPIRY = 2;
     private static final byte REMEMBERED = 3;
     private static final byte FIELD = 4;
-    private static final byte REMAINS = 5;
+
+    /// Kind of the marks of removed elements that still have rows.
+    public static final byte REMAINS = 5;
 
     /// Kinds of rows that move with their vShard.
     public static final List<Byte> SHARD_KINDS = List.of(DATA, FIELD, REMAINS);

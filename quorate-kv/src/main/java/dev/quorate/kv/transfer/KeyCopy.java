@@ -171,6 +171,11 @@ public final class KeyCopy implements Copy, RowObserver {
             byte[] last = seen.getLast().toByteArray();
             next = Bytes.wrap(Arrays.copyOf(last, last.length + 1));
         }
+        if (Rows.SHARD_KINDS.get(kind) == Rows.REMAINS && !changed.isEmpty()) {
+            // the target may sweep a mark before its changed elements arrive: send it again after
+            // them
+            seen.forEach(mark -> changed(mark, Optional.empty()));
+        }
         return !isFull[0];
     }
 

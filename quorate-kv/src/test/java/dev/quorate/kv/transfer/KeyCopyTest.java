@@ -11,6 +11,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyCopyTest {
@@ -65,5 +66,35 @@ class KeyCopyTest {
             }
         }
         assertThat(target.read(new KvQuery.Size())).isEqualTo(new Reply.Int(keys));
+    }
+
+    @Test
+    void elementsThatArriveAfterTheirDeletionLeaveNoRows() {
+        Bytes key = Bytes.utf8("k");
+        Bytes last = Bytes.utf8("last");
+        List<Bytes> fields = IntStream.range(0, 10_000).mapToObj(i -> Bytes.utf8("f" + i)).toList();
+        source.write(new KvWrite.HashSet(key, fields, false, KvWrite.HashSet.Answer.OK));
+        source.write(
+                new KvWrite.HashSet(key, List.of(last, key), false, KvWrite.HashSet.Answer.OK));
+        long rows = source.rows().keySet().stream().filter(KeyCopyTest::isElement).count();
+        try (ShardedStateMachine.Copy copy = source.machine.copy(VSHARD)) {
+            for (int i = 0; i <= rows; i++) {
+                send(copy, 1);
+            }
+            source.write(
+                    new KvWrite.HashSet(
+                            key, List.of(last, last), false, KvWrite.HashSet.Answer.OK));
+            source.write(new KvWrite.Delete(List.of(key)));
+            for (boolean isLast = false; !isLast; ) {
+                isLast = send(copy, 1);
+                IntStream.range(0, 30).forEach(_ -> target.tick());
+            }
+        }
+
+        assertThat(target.rows().keySet()).noneMatch(KeyCopyTest::isElement);
+    }
+
+    private static boolean isElement(String hexRow) {
+        return hexRow.startsWith("04", 34);
     }
 }

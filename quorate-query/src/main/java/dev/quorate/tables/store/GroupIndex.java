@@ -111,6 +111,7 @@ final class GroupIndex implements AutoCloseable {
             unchanged = null;
         }
         int permits = Math.min(bytes, QUEUE_BYTES_MAX);
+        long change = threads.backlog().queued();
         room.acquireUninterruptibly(permits);
         var _ =
                 queue(
@@ -118,7 +119,10 @@ final class GroupIndex implements AutoCloseable {
                                     open.getConfig().setRAMBufferSizeMB(threads.bufferMib());
                                     work.run(open);
                                 })
-                        .whenComplete((_, _) -> room.release(permits));
+                        .whenComplete((_, _) -> {
+                            room.release(permits);
+                            threads.backlog().indexed(change);
+                        });
     }
 
     /// The work that applies changes.

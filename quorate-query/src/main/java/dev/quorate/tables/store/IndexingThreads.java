@@ -16,6 +16,7 @@ final class IndexingThreads implements Executor {
 
     private final Executor pool;
     private final Supplier<MergeScheduler> merges;
+    private final IndexingBacklog backlog = new IndexingBacklog();
     private final AtomicInteger indexes = new AtomicInteger();
 
     IndexingThreads() {
@@ -49,6 +50,10 @@ final class IndexingThreads implements Executor {
 
     MergeScheduler newMergeScheduler() {
         return merges.get();
+    }
+
+    IndexingBacklog backlog() {
+        return backlog;
     }
 
     void opened() {

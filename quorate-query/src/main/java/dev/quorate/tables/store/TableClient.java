@@ -40,12 +40,14 @@ public final class TableClient {
     private final Quorate node;
     private final TablePort port;
     private final TableCatalog catalog;
+    private final IndexingPace pace;
 
     /// Creates a client.
     public TableClient(Quorate node) {
         this.node = node;
         port = TablePort.of(node);
         catalog = new TableCatalog(port);
+        pace = new IndexingPace(port);
     }
 
     /// The row with a key, read linearizably.
@@ -157,7 +159,7 @@ public final class TableClient {
     }
 
     private TableWrite write(Table table) {
-        return new TableWrite(port, catalog, table);
+        return new TableWrite(port, catalog, pace, table);
     }
 
     /// Removes the rows with these keys, if there are any.

@@ -29,9 +29,20 @@ interface TablePort {
     /// Reads all of [#vshards] linearizably, or throws a [dev.quorate.node.RejectedException].
     <Q, P> P gather(GatherOperation<TableView, Q, P> operation, Q request, Duration deadline);
 
+    /// Waits until the acknowledged rows are indexed, and returns how long that took, in
+    /// nanoseconds.
+    default long awaitIndexed() {
+        return 0;
+    }
+
     static TablePort of(Quorate node) {
         Session session = node.shards().session();
         return new TablePort() {
+            @Override
+            public long awaitIndexed() {
+                return IndexingBacklog.await(node);
+            }
+
             @Override
             public int version() {
                 return node.version();

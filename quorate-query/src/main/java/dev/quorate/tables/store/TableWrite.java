@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /// One write of a [TableClient]. It divides keys into commands, declares the table if a vShard asks
 /// for that, and bisects a refused command until only the offending `{tag}`s fail.
 final class TableWrite {
-    private static final int COMMAND_BYTES = 1 << 20;
+    /// The rows of a `{tag}` stay in one command up to this size.
+    private static final int COMMAND_BYTES_MAX = 2 << 20;
 
     /// Only concurrent drops make a write declare its table more than once.
     private static final int DECLARATIONS_MAX = 5;
@@ -34,12 +35,14 @@ final class TableWrite {
 
     private final TablePort port;
     private final TableCatalog catalog;
+    private final IndexingPace pace;
     private final Table table;
     private final List<WriteFailed.Part> failed = new ArrayList<>();
     private int declarations;
     private boolean hasWritten;
 
-    TableWrite(TablePort port, TableCatalog catalog, Table table) {
+    TableWrite(TablePort port, TableCatalog catalog, IndexingPace pace, Table table) {
+        this.pace = pace;
         this.port = port;
         this.catalog = catalog;
         this.table = table;
@@ -82,20 +85,21 @@ final class TableWrite {
     }
 
     /// Divides keys by vShard and size, between tags where it can.
-    private static List<Batch> batches(Collection<String> keys, ToIntFunction<String> size) {
+    private List<Batch> batches(Collection<String> keys, ToIntFunction<String> size) {
+        int commandBytes = IndexingPace.firstBytes(table);
         Map<VShardId, List<String>> vshards = new TreeMap<>();
         keys.forEach(key ->
                 vshards.computeIfAbsent(Table.vshardOf(key), _ -> new ArrayList<>()).add(key));
         List<Batch> batches = new ArrayList<>();
         vshards.forEach((vshard, all) -> {
-            if (all.stream().mapToLong(size::applyAsInt).sum() > COMMAND_BYTES) {
+            if (all.stream().mapToLong(size::applyAsInt).sum() > commandBytes) {
                 all.sort(Comparator.comparing(TableWrite::tagOf));
             }
             for (int from = 0, to = 0; from < all.size(); from = to) {
                 for (long bytes = 0;
                         to < all.size()
-                                && (bytes < COMMAND_BYTES
-                                        || (bytes < 2 * COMMAND_BYTES
+                                && (bytes < commandBytes
+                                        || (bytes < COMMAND_BYTES_MAX
                                                 && tagOf(all.get(to))
                                                         .equals(tagOf(all.get(to - 1)))));
                         to++) {
@@ -112,8 +116,8 @@ final class TableWrite {
         List<Batch> open = batches;
         while (!open.isEmpty()) {
             List<Outcome> outcomes =
-                    CommandWindow.send(
-                            port,
+                    pace.send(
+                            table,
                             open.stream()
                                     .map(batch -> command(batch.vshard(), changes.apply(batch)))
                                     .toList());

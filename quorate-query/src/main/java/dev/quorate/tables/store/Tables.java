@@ -129,6 +129,9 @@ public final class Tables implements StateMachineFactory, QueryProvider, Service
 
     @Override
     public List<QueryFunction<?, ?>> functions() {
-        return Stream.concat(FAMILIES.stream(), TableFunctions.ALL.stream()).toList();
+        return Stream.<List<QueryFunction<?, ?>>>of(
+                        FAMILIES, TableFunctions.ALL, List.of(threads.backlog()))
+                .flatMap(List::stream)
+                .toList();
     }
 }

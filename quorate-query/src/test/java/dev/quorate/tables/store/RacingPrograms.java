@@ -193,7 +193,7 @@ final class RacingPrograms {
     }
 
     private static void put(TablePort port, Table table, Row row) {
-        new TableWrite(port, new TableCatalog(port), table)
+        new TableWrite(port, new TableCatalog(port), new IndexingPace(port), table)
                 .put(Map.of(row.key(), row.as(table).values().encode()));
     }
 

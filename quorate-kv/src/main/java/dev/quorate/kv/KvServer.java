@@ -9,6 +9,7 @@ import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.AcceptGate;
 import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.server.TcpKeepalive;
 import dev.quorate.node.Cluster;
 import dev.quorate.transport.link.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -83,7 +84,7 @@ public final class KvServer implements AutoCloseable {
         // the dispatcher needs the bound port, so accepting starts only after it is created
         AtomicReference<CommandDispatcher> dispatcher = new AtomicReference<>();
         ChannelFuture bound =
-                new ServerBootstrap()
+                TcpKeepalive.enable(new ServerBootstrap())
                         .group(loops)
                         .channel(
                                 Epoll.isAvailable()
@@ -94,7 +95,6 @@ public final class KvServer implements AutoCloseable {
                         .option(ChannelOption.AUTO_READ, false)
                         .handler(new AcceptGate(options.connectionsMax(), open))
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                         .childHandler(new ClientInitializer(dispatcher::get))

@@ -300,7 +300,6 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset><directory>${project.build.directory}/lib</directory></fileset>
-                <fileset><directory>${project.build.directory}/platforms</directory></fileset>
               </filesets>
             </configuration>
           </execution>

@@ -46,6 +46,21 @@ class ModulePathIT {
     }
 
     @Test
+    void theNativeLibrariesDoNotDependOnThePlatformOfTheBuild() {
+        for (String platform :
+                List.of(
+                        "linux-x86_64",
+                        "linux-aarch_64",
+                        "osx-x86_64",
+                        "osx-aarch_64",
+                        "windows-x86_64")) {
+            assertThat(LIBRARIES)
+                    .isDirectoryContaining(
+                            "glob:**/netty-codec-native-quic-*-" + platform + ".jar");
+        }
+    }
+
+    @Test
     void aModularApplicationRuns() throws Exception {
         String modules = JAR + File.pathSeparator + LIBRARIES;
         String classes = directory.resolve("classes").toString();

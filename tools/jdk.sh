@@ -30,6 +30,8 @@ run_java() { # run_java JAR LIBRARIES MAIN ARGUMENT...: replaces this shell by a
     [ "$cache" -nt "$jar" ] && fast+=(-XX:AOTCache="$cache" '-Xlog:aot*=off')
     # Without it Java cannot use paths with letters beyond ASCII where the locale is C.
     export LC_ALL=C.UTF-8
+    # Each arena of glibc keeps freed memory, and by default there are eight for each processor.
+    export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
     java=("$jdk/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
         -XX:+ExitOnOutOfMemoryError "${fast[@]}")
     memory=-Xmx1g

@@ -95,14 +95,14 @@ public record MemoryPlan(long totalBytes, long heapBytes, long storeBytes) {
     }
 
     /// Half of the machine: the page cache, which holds the journal and RocksDB's compressed files,
-    /// has the rest. A small machine is used whole.
+    /// has the rest. Of a small machine it takes three quarters.
     private static long automatic(HostMachine machine) {
         // the kernel reports a little less than is installed
         long installed = Math.ceilDiv(machine.memoryBytes(), GIB) * GIB;
         long share =
-                Math.max(
-                        installed / 2 / machine.nodes(),
-                        Math.min(2 * HEAP_WANTED, machine.memoryBytes() / machine.nodes()));
+                Math.min(
+                        Math.max(installed / 2 / machine.nodes(), 2 * HEAP_WANTED),
+                        machine.memoryBytes() * 3 / 4 / machine.nodes());
         return machine.devNodes() > 0 ? Math.min(share, DEV_NODE_MAX) : share;
     }
 

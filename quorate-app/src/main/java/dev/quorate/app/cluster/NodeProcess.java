@@ -45,6 +45,8 @@ public final class NodeProcess {
         ProcessBuilder builder = new ProcessBuilder(command);
         // file names in UTF-8, and untranslated messages of the operating system
         builder.environment().put("LC_ALL", "C.UTF-8");
+        // as in the script `quorate`: docs/adr/0059
+        builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.redirectError(directory.resolve("node.err").toFile());
         Process process = builder.start();

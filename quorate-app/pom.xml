@@ -276,31 +276,12 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- for the zip: target/lib has only those of the machine that builds -->
-                <id>platforms</id>
-                <phase>package</phase>
-                <goals><goal>copy</goal></goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-x86_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-aarch_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>osx-x86_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>osx-aarch_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>windows-x86_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></artifactItem>
-                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/platforms</outputDirectory>
-                </configuration>
-              </execution>
-              <execution>
                 <id>third-parties</id>
                 <phase>package</phase>
                 <goals><goal>build-classpath</goal></goals>
                 <configuration>
                   <includeScope>runtime</includeScope>
                   <excludeGroupIds>dev.quorate</excludeGroupIds>
-                  <excludeArtifactIds>netty-codec-native-quic,netty-transport-native-epoll</excludeArtifactIds>
                   <outputFile>${project.build.directory}/third-parties.txt</outputFile>
                 </configuration>
               </execution>

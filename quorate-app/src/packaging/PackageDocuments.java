@@ -98,12 +98,10 @@ final class PackageDocuments {
 
     private static List<Path> jars() throws IOException {
         String classPath = Files.readString(TARGET.resolve("third-parties.txt")).strip();
-        try (Stream<Path> platforms = Files.list(TARGET.resolve("platforms"))) {
-            return Stream.concat(
-                            Stream.of(classPath.split(File.pathSeparator)).map(Path::of), platforms)
-                    .sorted(Comparator.comparing(jar -> jar.getFileName().toString()))
-                    .toList();
-        }
+        return Stream.of(classPath.split(File.pathSeparator))
+                .map(Path::of)
+                .sorted(Comparator.comparing(jar -> jar.getFileName().toString()))
+                .toList();
     }
 
     private static List<? extends ZipEntry> entries(ZipFile zip, Pattern name) {

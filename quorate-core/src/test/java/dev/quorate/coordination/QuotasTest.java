@@ -92,10 +92,14 @@ class QuotasTest {
     @Test
     void aDropIncludesNumbersThatAreTakenMeanwhile() {
         nodes.two.done(ONE);
+        nodes.two.link = CoordinatedNodes.Link.SLOW;
         Started drop = nodes.two.start(DROP, 9);
-        nodes.step();
-        nodes.step();
+        nodes.run(0.1);
+        nodes.two.deliver(); // its read
+        nodes.run(0.1);
         long taken = nodes.one.done(ONE).value();
+        nodes.two.link = CoordinatedNodes.Link.UP;
+        nodes.two.deliver();
 
         assertThat(drop.await()).isEqualTo(PendingCall.DONE);
         assertThat(nodes.three.done(ONE).value()).isGreaterThan(taken);

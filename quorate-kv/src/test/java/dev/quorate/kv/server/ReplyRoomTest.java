@@ -60,6 +60,21 @@ class ReplyRoomTest {
     }
 
     @Test
+    void onePipelineLeavesMostOfTheMemoryToOthers() throws IOException {
+        KvServer server = start();
+        Client greedy = running.connect(server);
+        greedy.call("SET a " + VALUE.repeat(4));
+        greedy.call("GET a");
+        cluster.hold();
+
+        greedy.raw(Client.encode("GET", "a").repeat(200));
+
+        await().until(() -> server.counters().heldBytes() >= 1 << 18);
+        assertThat(running.connect(server).call("PING")).isEqualTo("+PONG");
+        assertThat(server.counters().heldBytes()).isLessThan(1 << 19);
+    }
+
+    @Test
     void nodesOfVersion4GetNoLimit() throws IOException {
         cluster.version(ClusterVersion.V4);
         Client client = running.connect(start());

@@ -361,8 +361,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         return new ReplicatedGroup(gateway, group);
     }
 
-    /// Holds requests back until every node has their version of a service. The heap that this
-    /// node's services occupy, and their budget.
+    /// The heap that this node's services occupy, and their budget.
     public ServiceSizes serviceSizes() {
         return parts.serviceBudget().sizes();
     }
@@ -371,6 +370,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.serviceBudget();
     }
 
+    /// Holds requests back until every node has their version of a service.
     ServiceUpgrade serviceUpgrade() {
         return parts.serviceUpgrade();
     }

@@ -20,8 +20,8 @@ final class LiveLeaders {
                         || node.reach() == ClusterView.Reach.UNKNOWN);
     }
 
-    /// Whether all groups with keys have such a leader. Then every lock ends by itself: its
-    /// transaction may depend on any group.
+    /// Whether all groups with keys have such a leader. Only then is it worth waiting for a lock,
+    /// because the transaction that holds it may need any group in order to finish.
     @SuppressWarnings("ReferenceEquality") // views are immutable, and costly to compare
     boolean areComplete(ClusterView view) {
         Checked known = last;

@@ -423,6 +423,7 @@ public final class NodeCore {
             case PeerMessage.Leads leads ->
                     hints.learn(from, leads, view()).forEach(requests::leaderKnown);
             case PeerMessage.Cancel(long requestId) -> requests.cancelled(from, requestId);
+            case PeerMessage.Pending(long requestId) -> requests.pending(from, requestId);
             case PeerMessage.Invitation invitation -> registry.invited(invitation);
             case PeerMessage.ClockRequest request -> clocks.requested(from, request);
             case PeerMessage.ClockReply reply -> clocks.answered(from, reply);

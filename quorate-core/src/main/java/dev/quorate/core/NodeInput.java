@@ -44,14 +44,39 @@ public sealed interface NodeInput {
     /// @param requestId chosen by the shell, unique while the node runs
     /// @param deadlineNanos monotonic time after which the client does not wait any more
     /// @param reach what to do when another node leads the group
-    record Write(long requestId, GroupId group, Bytes command, long deadlineNanos, Reach reach)
-            implements NodeInput {}
+    /// @param awaitsResult whether the deadline is extended, by a minute at most, while the entry
+    ///   is committed and only waits for the state machine
+    record Write(
+            long requestId,
+            GroupId group,
+            Bytes command,
+            long deadlineNanos,
+            Reach reach,
+            boolean awaitsResult)
+            implements NodeInput {
+        /// A write with a fixed deadline.
+        public Write(
+                long requestId, GroupId group, Bytes command, long deadlineNanos, Reach reach) {
+            this(requestId, group, command, deadlineNanos, reach, /* awaitsResult= */ false);
+        }
+    }
 
     /// Like [Write], but the command is applied once however often it is sent: its payload is a
     /// [dev.quorate.session.SessionCommand].
     record SessionWrite(
-            long requestId, GroupId group, Bytes payload, long deadlineNanos, Reach reach)
-            implements NodeInput {}
+            long requestId,
+            GroupId group,
+            Bytes payload,
+            long deadlineNanos,
+            Reach reach,
+            boolean awaitsResult)
+            implements NodeInput {
+        /// A write with a fixed deadline.
+        public SessionWrite(
+                long requestId, GroupId group, Bytes payload, long deadlineNanos, Reach reach) {
+            this(requestId, group, payload, deadlineNanos, reach, /* awaitsResult= */ false);
+        }
+    }
 
     /// A client's query. Answered by one [NodeEffect.Reply].
     record Read(

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -247,9 +248,24 @@ final class NodeTransactions implements TransactionPort {
     @Override
     public void propose(
             GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered) {
+        propose(group, entry, timeoutNanos, /* awaitsResult= */ false, answered);
+    }
+
+    @Override
+    public BooleanSupplier proposeAwaitingResult(
+            GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered) {
+        return propose(group, entry, timeoutNanos, /* awaitsResult= */ true, answered);
+    }
+
+    private BooleanSupplier propose(
+            GroupId group,
+            TransactionEntry entry,
+            long timeoutNanos,
+            boolean awaitsResult,
+            Consumer<Outcome> answered) {
         if (group.equals(GroupId.METADATA)) {
             deferred.add(() -> answered.accept(NO_ROUTING));
-            return;
+            return () -> false;
         }
         long id =
                 parts.answers()
@@ -261,8 +277,10 @@ final class NodeTransactions implements TransactionPort {
                         ReadLevel.LINEARIZABLE,
                         entry.encode(),
                         NodeInput.Reach.FORWARD,
-                        nanos() + timeoutNanos);
+                        nanos() + timeoutNanos,
+                        awaitsResult);
         deferred.add(() -> parts.requests().accept(null, id, content));
+        return () -> parts.requests().isExtended(id);
     }
 
     /// An entry that a machine had applied before it was reopened has no result.

@@ -68,14 +68,27 @@ final class Request {
     /// The content of a request.
     ///
     /// @param level of a read
+    /// @param awaitsResult whether [CommittedWrites] may extend its deadline
     record Content(
             GroupId group,
             Kind kind,
             ReadLevel level,
             Bytes payload,
             Reach reach,
-            long deadlineNanos) {
+            long deadlineNanos,
+            boolean awaitsResult) {
         private static final long FORWARD_MICROS_MAX = 3_600_000_000L;
+
+        /// A request with a fixed deadline.
+        Content(
+                GroupId group,
+                Kind kind,
+                ReadLevel level,
+                Bytes payload,
+                Reach reach,
+                long deadlineNanos) {
+            this(group, kind, level, payload, reach, deadlineNanos, /* awaitsResult= */ false);
+        }
 
         static Content of(NodeInput.Write write) {
             return new Content(
@@ -84,7 +97,8 @@ final class Request {
                     ReadLevel.LINEARIZABLE,
                     write.command(),
                     write.reach(),
-                    write.deadlineNanos());
+                    write.deadlineNanos(),
+                    write.awaitsResult());
         }
 
         static Content of(NodeInput.SessionWrite write) {
@@ -94,7 +108,8 @@ final class Request {
                     ReadLevel.LINEARIZABLE,
                     write.payload(),
                     write.reach(),
-                    write.deadlineNanos());
+                    write.deadlineNanos(),
+                    write.awaitsResult());
         }
 
         static Content of(NodeInput.Read read) {
@@ -121,7 +136,9 @@ final class Request {
                     forward.level(),
                     forward.payload(),
                     Reach.REDIRECT,
-                    nowNanos + remainingMicros * 1_000);
+                    nowNanos + remainingMicros * 1_000,
+                    // a sender whose deadline is fixed cancels the write
+                    /* awaitsResult= */ kind.isWrite());
         }
     }
 
@@ -132,6 +149,7 @@ final class Request {
 
     private Stage stage = Stage.PARKED;
     private long parkedSinceNanos;
+    private long extendedNanos;
     private @Nullable NodeId forwardedTo;
     private int hops;
     private LogPosition position = LogPosition.ZERO;
@@ -199,7 +217,20 @@ final class Request {
     }
 
     long deadlineNanos() {
-        return content.deadlineNanos();
+        return content.deadlineNanos() + extendedNanos;
+    }
+
+    boolean awaitsResult() {
+        return content.awaitsResult();
+    }
+
+    /// By how much its deadline was extended.
+    long extendedNanos() {
+        return extendedNanos;
+    }
+
+    void extend(long nanos) {
+        extendedNanos += nanos;
     }
 
     Stage stage() {
@@ -335,6 +366,9 @@ final class Request {
     String whyUnknown() {
         if (stage == Stage.FORWARDED) {
             return forwardedTo + " did not answer in time";
+        }
+        if (extendedNanos > 0) {
+            return "the write is in the log at " + position + " but was not applied in time";
         }
         return kind().isWrite()
                 ? "the write is in the log at " + position + " but was not committed in time"

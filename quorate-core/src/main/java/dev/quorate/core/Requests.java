@@ -42,6 +42,7 @@ final class Requests {
     private final GroupDirectory directory;
     private final NodeConfig.NodeLimits limits;
     private final OwnAnswers own;
+    private final CommittedWrites committed;
     private final RequestTable table = new RequestTable();
     private final RequestTable byOrigin = new RequestTable(Request::originKey);
     private final ArrayDeque<Request> reroutes = new ArrayDeque<>();
@@ -65,6 +66,7 @@ final class Requests {
         this.lastId = idsAfter;
         this.directory = directory;
         this.limits = limits;
+        this.committed = new CommittedWrites(turn, directory);
     }
 
     /// Accepts a new request and routes it.
@@ -302,6 +304,20 @@ final class Requests {
         }
     }
 
+    /// The node to which a write was forwarded reports that it only waits for the state machine.
+    void pending(NodeId from, long requestId) {
+        Request request = table.find(requestId);
+        if (request != null) {
+            committed.renewed(from, request);
+        }
+    }
+
+    /// Whether a request of this node is still open because its deadline was extended.
+    boolean isExtended(long clientId) {
+        Request request = byOrigin.find(Request.originKey(null, clientId));
+        return request != null && request.origin() == null && request.extendedNanos() > 0;
+    }
+
     /// Cancels a request for its client or the node that forwarded it. An entry in the log stays;
     /// anything else is dropped, also on the node to which the request was forwarded.
     ///
@@ -473,6 +489,7 @@ final class Requests {
     }
 
     private void sweep(long now, Request request) {
+        committed.renewIfDue(request);
         boolean late = now - request.deadlineNanos() >= 0;
         switch (request.stage()) {
             case BATCHED -> {} // it starts within milliseconds

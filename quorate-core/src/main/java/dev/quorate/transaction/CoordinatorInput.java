@@ -13,6 +13,8 @@ public sealed interface CoordinatorInput {
     /// @param job rises with each transaction
     /// @param family transactions of one family may share an attempt; [#ALONE] for none
     /// @param readMillis see [Attempt#readMillis()]
+    /// @param awaitsResult whether it waits beyond its deadline while its commit is in the log of a
+    ///   majority, and only waits for the state machine
     record Begin(
             long job,
             int family,
@@ -20,7 +22,8 @@ public sealed interface CoordinatorInput {
             int firstSlot,
             SlotSet slots,
             List<SlotBytes> firstReads,
-            long deadlineNanos)
+            long deadlineNanos,
+            boolean awaitsResult)
             implements CoordinatorInput {
         /// The family of transactions that share nothing.
         public static final int ALONE = 0;

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,10 @@ final class RunningAttempt {
     private final long endNanos;
     private final AttemptGrants grants = new AttemptGrants();
     private Phase phase = Phase.LOCKING;
+
+    /// Whether the home has committed the entry of the commit, and has yet to apply it.
+    private BooleanSupplier isCommitApplying = () -> false;
+
     private SlotSet wanted = SlotSet.NONE;
     private List<SlotBytes> laterReads = List.of();
 
@@ -423,10 +428,8 @@ final class RunningAttempt {
             TransactionEntry entry,
             long sinceNanos,
             Consumer<Outcome.Applied> then) {
-        port.propose(
-                group.get(),
-                entry,
-                port.limits().timeoutNanos(port.nanos() - sinceNanos),
+        long timeoutNanos = port.limits().timeoutNanos(port.nanos() - sinceNanos);
+        Consumer<Outcome> answered =
                 outcome -> {
                     if (phase == Phase.ENDED) {
                         return;
@@ -439,7 +442,13 @@ final class RunningAttempt {
                         jobs.forEach(job -> job.obstacle = sentenceOf(outcome));
                         retry = () -> send(group, entry, sinceNanos, then);
                     }
-                });
+                };
+        if (phase == Phase.COMMITTING && jobs.stream().anyMatch(job -> job.begin.awaitsResult())) {
+            isCommitApplying =
+                    port.proposeAwaitingResult(group.get(), entry, timeoutNanos, answered);
+        } else {
+            port.propose(group.get(), entry, timeoutNanos, answered);
+        }
     }
 
     private boolean failsForGood(Outcome outcome) {
@@ -566,11 +575,16 @@ final class RunningAttempt {
         retryIfDue();
     }
 
-    /// Each transaction waits for the outcome until its own deadline is older than the grace.
+    /// Each transaction waits for the outcome until its own deadline is older than the grace. One
+    /// that awaits its result also waits for a busy state machine.
     private void awaitCommit(long lateNanos) {
         boolean isOver = lateNanos - endNanos >= 0;
         List<PendingTransaction> late =
-                jobs.stream().filter(job -> isOver || job.isLate(lateNanos)).toList();
+                jobs.stream()
+                        .filter(job -> isOver || job.isLate(lateNanos))
+                        .filter(job ->
+                                !(job.begin.awaitsResult() && isCommitApplying.getAsBoolean()))
+                        .toList();
         if (late.isEmpty()) {
             return;
         }

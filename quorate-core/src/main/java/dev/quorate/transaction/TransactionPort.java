@@ -5,6 +5,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,13 @@ public interface TransactionPort {
 
     /// Proposes an entry through the group's leader.
     void propose(
+            GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered);
+
+    /// Like [#propose], but the timeout is extended while the entry is committed and only waits for
+    /// the state machine.
+    ///
+    /// @return tells whether the proposal is open and was extended
+    BooleanSupplier proposeAwaitingResult(
             GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered);
 
     /// Sends a message to a node, which may be this one.

@@ -31,7 +31,9 @@ public enum Feature {
     /// Accepts [PeerMessage.AnswerPart].
     ANSWER_PARTS(11),
     /// Accepts [PeerMessage.QueryFrame].
-    QUERIES(12);
+    QUERIES(12),
+    /// Accepts [PeerMessage.Pending].
+    PENDING_WRITES(13);
 
     private final long bit;
 

@@ -134,7 +134,9 @@ public enum FrameType {
             LaneClass.BY_REQUEST,
             Resend.SAFE,
             2 + 4 + PeerMessage.QueryFrame.BYTES_MAX,
-            Feature.QUERIES);
+            Feature.QUERIES),
+    /// [PeerMessage.Pending].
+    PENDING(42, LaneClass.URGENT, Resend.SAFE, 10, Feature.PENDING_WRITES);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -217,6 +219,7 @@ public enum FrameType {
             case AnswerPart _ -> ANSWER_PART;
             case Leads _ -> LEADS;
             case Cancel _ -> CANCEL;
+            case PeerMessage.Pending _ -> PENDING;
             case Refusal _ -> REFUSAL;
             case Gossip _ -> GOSSIP;
             case PeerMessage.QueryFrame _ -> QUERY;
@@ -284,6 +287,7 @@ public enum FrameType {
                         case Answer answer -> bulkLane(answer.requestId(), lanes);
                         case Leads _,
                                 Cancel _,
+                                PeerMessage.Pending _,
                                 Refusal _,
                                 Gossip _,
                                 OwnAddress _,

@@ -27,6 +27,7 @@ import dev.quorate.wire.PeerMessage.Leads;
 import dev.quorate.wire.PeerMessage.LoadReport;
 import dev.quorate.wire.PeerMessage.OwnAddress;
 import dev.quorate.wire.PeerMessage.PeerAddress;
+import dev.quorate.wire.PeerMessage.Pending;
 import dev.quorate.wire.PeerMessage.Raft;
 import dev.quorate.wire.PeerMessage.Refusal;
 import dev.quorate.wire.PeerMessage.RequestKind;
@@ -74,7 +75,7 @@ public final class PeerCodec {
                     case Answer answer -> OutcomeCodec.encodedBytes(answer.outcome());
                     case AnswerPart part -> 12 + OutcomeCodec.encodedBytes(part.part());
                     case Leads leads -> 4 + 16 * leads.claims().size();
-                    case Cancel _ -> 0;
+                    case Cancel _, Pending _ -> 0;
                     case Refusal refusal -> 1 + OutcomeCodec.encodedBytes(refusal.why());
                     case PeerMessage.QueryFrame frame -> 4 + frame.content().length();
                     case Gossip gossip -> 4 + gossip.datagram().length();
@@ -147,6 +148,7 @@ public final class PeerCodec {
                 }
             }
             case Cancel(long requestId) -> target.putLong(requestId);
+            case Pending(long requestId) -> target.putLong(requestId);
             case Refusal(int frameType, Outcome.Rejected why) -> {
                 target.put((byte) frameType);
                 OutcomeCodec.encode(why, target);
@@ -194,7 +196,7 @@ public final class PeerCodec {
     private static int flags(PeerMessage message) {
         return switch (message) {
             case Forward _ -> REQUEST_ID | DEADLINE;
-            case Answer _, AnswerPart _, Cancel _ -> REQUEST_ID;
+            case Answer _, AnswerPart _, Cancel _, Pending _ -> REQUEST_ID;
             case Raft _,
                     Leads _,
                     Refusal _,
@@ -256,7 +258,8 @@ public final class PeerCodec {
             if (type == FrameType.ANSWER
                     || type == FrameType.ANSWER_PART
                     || type == FrameType.REFUSAL
-                    || type == FrameType.CANCEL) {
+                    || type == FrameType.CANCEL
+                    || type == FrameType.PENDING) {
                 return null;
             }
             Outcome.Rejected rejected =
@@ -290,7 +293,7 @@ public final class PeerCodec {
     private static int expected(FrameType type) {
         return switch (type) {
             case FORWARD_WRITE, FORWARD_READ, FORWARD_SESSION_WRITE -> REQUEST_ID | DEADLINE;
-            case ANSWER, ANSWER_PART, CANCEL -> REQUEST_ID;
+            case ANSWER, ANSWER_PART, CANCEL, PENDING -> REQUEST_ID;
             default -> 0;
         };
     }
@@ -304,6 +307,7 @@ public final class PeerCodec {
             case ANSWER_PART -> answerPart(header, in);
             case LEADS -> leads(in);
             case CANCEL -> new Cancel(header.requestId);
+            case PENDING -> new Pending(header.requestId);
             case REFUSAL -> refused(in);
             case QUERY -> new PeerMessage.QueryFrame(in.bytes("content"));
             case GOSSIP -> new Gossip(in.bytes("datagram"));
@@ -487,6 +491,7 @@ public final class PeerCodec {
                     ANSWER_PART,
                     LEADS,
                     CANCEL,
+                    PENDING,
                     REFUSAL,
                     GOSSIP,
                     QUERY,

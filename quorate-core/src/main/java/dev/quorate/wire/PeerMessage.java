@@ -89,6 +89,10 @@ public sealed interface PeerMessage {
     /// @param requestId of the forward, as chosen by its sender
     record Cancel(long requestId) implements PeerMessage {}
 
+    /// The entry of a forwarded write is committed, and waits for the state machine. The receiver
+    /// may extend the write's deadline, as the sender has done.
+    record Pending(long requestId) implements PeerMessage {}
+
     /// Invites the receiving node to create its replica of group 0, which group 0 has placed there.
     /// Sent by a node that has applied this placement; the receiver may have no other way to learn
     /// it (rule R6).

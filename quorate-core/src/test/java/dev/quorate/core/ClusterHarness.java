@@ -48,6 +48,7 @@ final class ClusterHarness {
     private long lastRequest;
     private long boots;
     private @Nullable List<Runnable> held;
+    private @Nullable List<Runnable> heldEntries;
     private final List<Long> forwardedIds = new ArrayList<>();
     private final List<Trace.InvariantBroken> halts = new ArrayList<>();
     private boolean mayHalt;
@@ -284,6 +285,21 @@ final class ClusterHarness {
         return await(id);
     }
 
+    /// Sends a write that waits beyond its deadline for a busy state machine.
+    long submitAwaitingResult(NodeId at, GroupId group) {
+        long id = ++lastRequest;
+        deliver(
+                at,
+                new NodeInput.Write(
+                        id,
+                        group,
+                        Bytes.utf8("a"),
+                        deadline(),
+                        Reach.FORWARD,
+                        /* awaitsResult= */ true));
+        return id;
+    }
+
     long submit(NodeId at, GroupId group, String command, Reach reach) {
         long id = ++lastRequest;
         Bytes payload = Bytes.utf8(command);
@@ -311,6 +327,16 @@ final class ClusterHarness {
     /// Delays the queries of all state machines until [#releaseQueries()].
     void holdQueries() {
         held = new ArrayList<>();
+    }
+
+    /// Delays the entries of all state machines until [#releaseEntries()].
+    void holdEntries() {
+        heldEntries = new ArrayList<>();
+    }
+
+    void releaseEntries() {
+        heldEntries.forEach(Runnable::run);
+        heldEntries = null;
     }
 
     void releaseQueries() {
@@ -458,6 +484,8 @@ final class ClusterHarness {
             case NodeEffect.ForJournal write -> node.execute(now(), write);
             case NodeEffect.Query query when held != null ->
                     held.add(() -> node.execute(now(), query));
+            case NodeEffect.Apply apply when heldEntries != null ->
+                    heldEntries.add(() -> node.execute(now(), apply));
             case NodeEffect.ForStateMachine work -> node.execute(now(), work);
             case NodeEffect.ForMetadata work -> node.execute(now(), work);
             case NodeEffect.Send(NodeId to, PeerMessage message) -> {

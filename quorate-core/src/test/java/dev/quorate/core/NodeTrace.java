@@ -63,6 +63,7 @@ final class NodeTrace {
                     PeerMessage.Invitation _ ->
                     Optional.empty();
             case PeerMessage.Cancel _ -> Optional.of("Cancel");
+            case PeerMessage.Pending _ -> Optional.of("Pending");
             case PeerMessage.Forward forward -> Optional.of("Forward " + forward.kind());
             case PeerMessage.Answer answer ->
                     Optional.of("Answer " + answer.outcome().getClass().getSimpleName());

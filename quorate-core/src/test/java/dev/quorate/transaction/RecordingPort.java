@@ -11,6 +11,7 @@ import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,13 @@ final class RecordingPort implements TransactionPort {
     public void propose(
             GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered) {
         proposals.add(new Proposal(group, TransactionEntry.decode(entry.encode()), answered));
+    }
+
+    @Override
+    public BooleanSupplier proposeAwaitingResult(
+            GroupId group, TransactionEntry entry, long timeoutNanos, Consumer<Outcome> answered) {
+        propose(group, entry, timeoutNanos, answered);
+        return () -> false;
     }
 
     @Override

@@ -46,7 +46,8 @@ class TransactionCoordinatorTest {
                         slots[0],
                         SlotSet.of(slots),
                         List.of(),
-                        port.nanos + 5_000_000_000L));
+                        port.nanos + 5_000_000_000L,
+                        /* awaitsResult= */ false));
         coordinator.flush();
     }
 
@@ -251,7 +252,8 @@ class TransactionCoordinatorTest {
                             16,
                             SlotSet.of(16),
                             List.of(),
-                            seconds * 1_000_000_000L));
+                            seconds * 1_000_000_000L,
+                            /* awaitsResult= */ false));
         }
         coordinator.flush();
         port.next().grant(10);

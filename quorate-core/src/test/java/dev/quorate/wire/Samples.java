@@ -142,6 +142,7 @@ final class Samples {
                 new PeerMessage.Support(
                         new SupportMessage.Request(new Incarnation(3, 1), 9, 1_000_000), -5));
         all.put("cancel", new PeerMessage.Cancel(99));
+        all.put("pending", new PeerMessage.Pending(99));
         all.put(
                 "invitation",
                 new PeerMessage.Invitation(

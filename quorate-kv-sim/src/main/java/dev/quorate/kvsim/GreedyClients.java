@@ -8,19 +8,23 @@ import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.node.ClusterView;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.TransactionEntry;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /// One greedy client after the other shares a node with modest ones. No client may get an error,
-/// the memory stays within its limit, and modest clients wait for nothing but locks.
+/// the memory stays within its limit, and modest clients wait only for locks and for the state
+/// machines of their groups.
 final class GreedyClients extends PlainPortStore {
     private static final NodeId NODE = new NodeId(1);
     private static final long MEMORY_BYTES = 512 << 10;
@@ -38,7 +42,13 @@ final class GreedyClients extends PlainPortStore {
         UNREAD_REPLIES,
         HUGE_TRANSACTIONS,
         SLOW_READS,
-        WIDE_SCRIPTS
+        WIDE_SCRIPTS,
+
+        /// One command occupies the state machine of the modest writer's group.
+        LONG_COMMAND,
+
+        /// The same, beginning between the locks and the commit of a modest transaction.
+        LONG_COMMAND_BEFORE_COMMIT
     }
 
     private final Set<Long> slowReads = new HashSet<>();
@@ -47,6 +57,7 @@ final class GreedyClients extends PlainPortStore {
     private Greed greed = Greed.COLLECTION_READS;
     private long slowNanos;
     private long lockedUntilNanos;
+    private boolean prolongsNextCommit;
     private int rounds;
     private String counter = "";
     private int increments;
@@ -138,9 +149,32 @@ final class GreedyClients extends PlainPortStore {
                         cluster.now(NODE).nanos() + random.pick(List.of(4, 12)) * PROMPT_NANOS;
                 expect(greedy, WideRequests.script(remoteKey("job"), 80), ":80");
             }
+            case LONG_COMMAND -> {
+                GroupId group = groupOf(counter).id();
+                prolong(group);
+                // the first write is forwarded, and the second enters at the leader
+                expect(greedy, "del {" + counter + "}long", ":0");
+                NodeId leader = Objects.requireNonNull(groupOf(counter).leader());
+                expect(connect(leader), "del {" + counter + "}other", ":0").send();
+            }
+            case LONG_COMMAND_BEFORE_COMMIT -> {
+                prolongsNextCommit = true;
+                expect(greedy, "del {" + counter + "}long;del a0;del b0", "[:0,:0,:0]");
+            }
         }
         greedy.send();
         return end;
+    }
+
+    private ClusterView.Group groupOf(String key) {
+        VShardId vshard = KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+        return Objects.requireNonNull(process(NODE).node.view().groupOf(vshard));
+    }
+
+    /// Occupies all state machines of a group for longer than the deadline of a write.
+    private void prolong(GroupId group) {
+        long nanos = random.pick(List.of(8, 11)) * PROMPT_NANOS;
+        nodes().forEach(node -> cluster.prolong(node, group, nanos));
     }
 
     /// A key whose leader is another node, if there is one: only messages can be delayed.
@@ -175,34 +209,32 @@ final class GreedyClients extends PlainPortStore {
     }
 
     private void beModest(PlainClient reader, PlainClient writer, PlainClient monitor) {
-        boolean mayWait = greed == Greed.WIDE_SCRIPTS;
+        long limitNanos = greed.compareTo(Greed.WIDE_SCRIPTS) < 0 ? PROMPT_NANOS : Long.MAX_VALUE;
         if (reader.isIdle()) {
             rounds++;
             expect(reader, "watch user", "+OK");
             expect(reader, "incr a;incr b", "[:" + rounds + ",:" + rounds + "]");
-            expect(reader, "hgetall user", "[name,ada]"::equals, mayWait).send();
+            expect(reader, "hgetall user", "[name,ada]"::equals, limitNanos).send();
         }
         if (writer.isIdle()) {
-            expect(writer, "incr " + counter, (":" + ++increments)::equals, mayWait).send();
+            expect(writer, "incr " + counter, (":" + ++increments)::equals, limitNanos).send();
         }
         if (monitor.isIdle()) {
-            expect(
-                            monitor,
-                            "info keyspace",
-                            reply -> reply.contains("db0:keys="),
-                            /* mayWait= */ false)
+            // beside an occupied state machine, INFO repeats its last counts after 1.5 seconds
+            long infoNanos = (greed.compareTo(Greed.LONG_COMMAND) < 0 ? 1 : 2) * PROMPT_NANOS;
+            expect(monitor, "info keyspace", reply -> reply.contains("db0:keys="), infoNanos)
                     .send();
         }
     }
 
     private PlainClient expect(
-            PlainClient client, String command, Predicate<String> isRight, boolean mayWait) {
+            PlainClient client, String command, Predicate<String> isRight, long limitNanos) {
         long sentNanos = cluster.now(NODE).nanos();
         return client.call(
                 command,
                 reply -> {
                     long nanos = cluster.now(NODE).nanos() - sentNanos;
-                    if (!isRight.test(reply) || (!mayWait && nanos > PROMPT_NANOS)) {
+                    if (!isRight.test(reply) || nanos > limitNanos) {
                         throw cluster.unsafe(
                                 "beside %s, %s replies %s after %d ms"
                                         .formatted(greed, command, reply, nanos / 1_000_000));
@@ -259,9 +291,17 @@ final class GreedyClients extends PlainPortStore {
         if (forward.payload().toUtf8().contains("counter")) {
             writes.add(forward.requestId());
         }
-        return forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
-                && TransactionEntry.isOne(forward.payload())
-                && isEarly(TransactionEntry.decode(forward.payload()));
+        if (forward.kind() != PeerMessage.RequestKind.SESSION_WRITE
+                || !TransactionEntry.isOne(forward.payload())) {
+            return false;
+        }
+        TransactionEntry entry = TransactionEntry.decode(forward.payload());
+        if (prolongsNextCommit && entry instanceof TransactionEntry.Commit) {
+            prolongsNextCommit = false;
+            prolong(forward.group());
+            count("late commits");
+        }
+        return isEarly(entry);
     }
 
     private boolean isApplyingScript() {

@@ -20,7 +20,12 @@ class PlainPortScenarioTest {
     @Test
     void noGreedyClientMakesAModestOneFail() {
         assertThat(PlainPortScenario.STORE_GREEDY.count(1, 3))
-                .containsKeys("wide_scripts", "late replies", "waits beyond two deadlines");
+                .containsKeys(
+                        "wide_scripts",
+                        "long_command",
+                        "late replies",
+                        "late commits",
+                        "waits beyond two deadlines");
     }
 
     @Test

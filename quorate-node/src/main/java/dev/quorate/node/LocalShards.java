@@ -114,6 +114,11 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
     }
 
     @Override
+    public Shards awaitingResults() {
+        return new LocalShards(gateway.awaitingResults(), view, load, transactions, retries);
+    }
+
+    @Override
     public boolean isOpen() {
         return gateway.isOpen();
     }

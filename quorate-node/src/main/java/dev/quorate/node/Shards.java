@@ -65,6 +65,13 @@ public interface Shards {
         return this;
     }
 
+    /// The same shards for a caller that prefers a late result to an unknown outcome. The deadline
+    /// of a write is extended, by a minute at most, while its entry is committed and only waits for
+    /// a busy state machine.
+    default Shards awaitingResults() {
+        return this;
+    }
+
     /// Whether requests are accepted: false once the node stops.
     boolean isOpen();
 

@@ -186,6 +186,12 @@ public final class SimCluster {
         return simulation().node(node).storage.open().journal();
     }
 
+    /// Makes the next batch of a group's state machine on a running node take longer, as a long
+    /// command or query does.
+    public void prolong(NodeId node, GroupId group, long nanos) {
+        simulation().node(node).lanes().prolong(group, nanos);
+    }
+
     /// Prevents all further starts of a node.
     public void retire(NodeId node) {
         simulation().retire(node);

@@ -92,7 +92,7 @@ public final class CommandDispatcher {
         this.route =
                 new ShardRoute(
                         cluster,
-                        cluster.shards().withoutRetries(),
+                        cluster.shards().withoutRetries().awaitingResults(),
                         options.deadline(),
                         options.reads(),
                         options.readOnly(),

@@ -271,7 +271,8 @@ public final class KeyTransactions {
                                 requests.stream()
                                         .limit(results.size())
                                         .map(one -> served(one, isLarge))
-                                        .toList()));
+                                        .toList(),
+                        /* awaitsResult= */ true));
     }
 
     /// A large request counts without its size, for which it would have to be copied.

@@ -34,6 +34,7 @@ public final class RequestGateway {
     private final Supplier<String> closed;
     private final Executor callbacks;
     private final NodeBoundary boundary;
+    private final boolean awaitsResults;
 
     /// A gateway to a running reactor.
     ///
@@ -45,7 +46,13 @@ public final class RequestGateway {
             long lastRequestId,
             Supplier<String> closed,
             NodeBoundary boundary) {
-        this(reactor, new AtomicLong(lastRequestId), closed, Runnable::run, boundary);
+        this(
+                reactor,
+                new AtomicLong(lastRequestId),
+                closed,
+                Runnable::run,
+                boundary,
+                /* awaitsResults= */ false);
     }
 
     private RequestGateway(
@@ -53,8 +60,10 @@ public final class RequestGateway {
             AtomicLong lastRequestId,
             Supplier<String> closed,
             Executor callbacks,
-            NodeBoundary boundary) {
+            NodeBoundary boundary,
+            boolean awaitsResults) {
         this.boundary = boundary;
+        this.awaitsResults = awaitsResults;
         this.reactor = reactor;
         this.lastRequestId = lastRequestId;
         this.closed = closed;
@@ -64,7 +73,14 @@ public final class RequestGateway {
     /// The same gateway, with futures that complete on `executor`. Those of the first one complete
     /// on the reactor thread, which must never block.
     public RequestGateway completingOn(Executor executor) {
-        return new RequestGateway(reactor, lastRequestId, closed, executor, boundary);
+        return new RequestGateway(
+                reactor, lastRequestId, closed, executor, boundary, awaitsResults);
+    }
+
+    /// The same gateway for [dev.quorate.node.Shards#awaitingResults].
+    public RequestGateway awaitingResults() {
+        return new RequestGateway(
+                reactor, lastRequestId, closed, callbacks, boundary, /* awaitsResults= */ true);
     }
 
     /// Offset from this node's wall clock to the cluster's time.
@@ -107,7 +123,7 @@ public final class RequestGateway {
         long id = lastRequestId.incrementAndGet();
         return enter(
                 id,
-                new NodeInput.Write(id, group, command, nanos(deadline), reach),
+                new NodeInput.Write(id, group, command, nanos(deadline), reach, awaitsResults),
                 command,
                 times == null
                         ? null
@@ -125,7 +141,8 @@ public final class RequestGateway {
         long id = lastRequestId.incrementAndGet();
         return enter(
                 id,
-                new NodeInput.SessionWrite(id, group, payload, nanos(deadline), reach),
+                new NodeInput.SessionWrite(
+                        id, group, payload, nanos(deadline), reach, awaitsResults),
                 payload);
     }
 

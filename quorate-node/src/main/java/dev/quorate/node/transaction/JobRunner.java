@@ -143,7 +143,8 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                         request.firstSlot(),
                         request.slots(),
                         request.firstReads(),
-                        job.deadlineNanos));
+                        job.deadlineNanos,
+                        request.awaitsResult()));
         var _ =
                 job.result.whenComplete((_, failure) -> {
                     if (failure != null && jobs.containsKey(job.id)) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param body may run several times, on a thread that may block
 /// @param deadline for all runs together; one attempt has a minute at most
 /// @param served the requests that a result answers, for the load figures
+/// @param awaitsResult whether it waits beyond the deadline for a state machine that has yet to
+///   apply its commit; see [dev.quorate.node.Shards#awaitingResults]
 public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Mode mode,
         int firstSlot,
@@ -27,7 +29,8 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Function<SlotAccess, W> workspace,
         Function<W, R> body,
         Duration deadline,
-        Function<R, List<ServedRequest>> served) {
+        Function<R, List<ServedRequest>> served,
+        boolean awaitsResult) {
 
     /// A client's request that a job has executed.
     ///
@@ -55,7 +58,7 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         }
     }
 
-    /// A job that counts as one request to its first slot.
+    /// A job with a fixed deadline that counts as one request to its first slot.
     public TransactionJob(
             Mode mode,
             int firstSlot,
@@ -72,7 +75,8 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
                 workspace,
                 body,
                 deadline,
-                _ -> List.of(new ServedRequest(firstSlot, mode != Mode.READ, 0)));
+                _ -> List.of(new ServedRequest(firstSlot, mode != Mode.READ, 0)),
+                /* awaitsResult= */ false);
     }
 
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the

@@ -46,6 +46,7 @@ public final class SimLanes {
     private final SimLane<List<ForJournal>> journal;
     private final MachineWorkers workers;
     private final Map<GroupId, SimLane<ForStateMachine>> machines = new TreeMap<>();
+    private final Map<GroupId, Long> longBatchNanos = new TreeMap<>();
     private final SimLane<ForMetadata> metadata;
     private final Journal opened;
     private List<ForJournal> journalTurn = new ArrayList<>();
@@ -88,8 +89,15 @@ public final class SimLanes {
                         () -> false);
     }
 
-    private long applyNanos() {
-        return 1_000 + node.random().nextLong(node.world().config.shell().applyCost().toNanos());
+    /// Makes the next batch of a group's state machine take this much longer.
+    public void prolong(GroupId group, long nanos) {
+        longBatchNanos.put(group, nanos);
+    }
+
+    private long applyNanos(GroupId group) {
+        Long extraNanos = longBatchNanos.remove(group);
+        return (extraNanos == null ? 1_000 : extraNanos)
+                + node.random().nextLong(node.world().config.shell().applyCost().toNanos());
     }
 
     private void post(NodeInput completion) {
@@ -120,7 +128,10 @@ public final class SimLanes {
                         effect.group(),
                         group ->
                                 new SimLane<>(
-                                        node, workers.create(group), this::applyNanos, () -> false))
+                                        node,
+                                        workers.create(group),
+                                        () -> applyNanos(group),
+                                        () -> false))
                 .submit(effect);
     }
 

@@ -32,9 +32,6 @@ final class RunningAttempt {
     private static final long PAUSE_NANOS_MAX = 100_000_000;
     private static final int READ_MILLIS_MAX = 60_000;
 
-    /// A snapshot stops all writers, so its locks must end within their default deadline.
-    private static final int SNAPSHOT_MILLIS_MAX = 4_000;
-
     /// After losing such a long lock, a snapshot leaves as much time to the writers, and queues
     /// behind other snapshots.
     private static final int LONG_SNAPSHOT_MILLIS = 1_000;
@@ -508,11 +505,7 @@ final class RunningAttempt {
     }
 
     private void grantLost(String why) {
-        jobs.forEach(job ->
-                job.readMillis =
-                        Math.min(
-                                2 * job.readMillis,
-                                job.locksAll() ? SNAPSHOT_MILLIS_MAX : READ_MILLIS_MAX));
+        jobs.forEach(job -> job.readMillis = Math.min(2 * job.readMillis, READ_MILLIS_MAX));
         retryLater(why);
         if (jobs.getFirst().locksAll() && attempt.readMillis() >= LONG_SNAPSHOT_MILLIS) {
             jobs.getFirst().notBeforeNanos += attempt.readMillis() * 1_000_000L;

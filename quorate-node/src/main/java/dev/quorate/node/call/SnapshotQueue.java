@@ -102,8 +102,12 @@ public final class SnapshotQueue {
         BodyScope.requireOutside();
         long endNanos = node.scheduler().nanos() + deadline.toNanos();
         SharedSnapshot old = retainRecent(ageMax.toNanos());
+        RecordedReads reads = new RecordedReads();
+        if (needsLocks) {
+            reads.giveUp();
+        }
         do {
-            Caller<R> caller = new Caller<>(body, endNanos, needsLocks);
+            Caller<R> caller = new Caller<>(body, endNanos, needsLocks, reads);
             if (old == null) {
                 enqueue(caller);
             } else {
@@ -117,7 +121,10 @@ public final class SnapshotQueue {
             } catch (InactiveVersion version) {
                 version.await(node, endNanos);
             } catch (RunDiscarded _) {
-                // a view was lost, or the recent snapshot lacks a reply
+                // a view was lost, or the snapshot lacks a reply
+                if (caller.isPrefetched) {
+                    reads.giveUp();
+                }
             } catch (Throwable failure) {
                 node.bodyFailed(PLACE, failure);
                 throw failure;
@@ -300,16 +307,24 @@ public final class SnapshotQueue {
         private final long endNanos;
         private final boolean needsLocks;
         private final CompletableFuture<Served<R>> served = new CompletableFuture<>();
+        private final RecordedReads reads;
+        private volatile boolean isPrefetched;
 
-        Caller(Function<ClusterSnapshot, R> body, long endNanos, boolean needsLocks) {
+        Caller(
+                Function<ClusterSnapshot, R> body,
+                long endNanos,
+                boolean needsLocks,
+                RecordedReads reads) {
+            this.reads = reads;
             this.needsLocks = needsLocks;
             this.body = body;
             this.endNanos = endNanos;
         }
 
         Runnable serve(SharedSnapshot snapshot, SlotAccess locked) {
+            isPrefetched = reads.prefetch(snapshot, locked);
             Supplier<R> result =
-                    snapshot.hasViews() && !needsLocks
+                    isPrefetched || (snapshot.hasViews() && !needsLocks)
                             ? afterLocks(snapshot)
                             : underLocks(snapshot, locked);
             return () -> {
@@ -329,20 +344,32 @@ public final class SnapshotQueue {
                             .run(body);
         }
 
+        private R runAndRecord(SharedSnapshot snapshot, SlotAccess locked) {
+            long sinceNanos = node.scheduler().nanos();
+            reads.begin();
+            R result =
+                    new OpenSnapshot(
+                                    node,
+                                    (slots, query) -> {
+                                        reads.add(slots, query);
+                                        return snapshot.readLocked(locked, slots, query);
+                                    },
+                                    () -> {
+                                        reads.giveUp(); // its queries go to the locked groups
+                                        return 0;
+                                    },
+                                    snapshot.owners())
+                            .run(body);
+            reads.ran(node.scheduler().nanos() - sinceNanos);
+            return result;
+        }
+
         private Supplier<R> underLocks(SharedSnapshot snapshot, SlotAccess locked) {
             return node.code()
                     .<Supplier<R>>call(
                             PLACE,
                             () -> {
-                                R result =
-                                        new OpenSnapshot(
-                                                        node,
-                                                        (slots, query) ->
-                                                                snapshot.readLocked(
-                                                                        locked, slots, query),
-                                                        () -> 0,
-                                                        snapshot.owners())
-                                                .run(body);
+                                R result = runAndRecord(snapshot, locked);
                                 return () -> result;
                             },
                             failure -> {

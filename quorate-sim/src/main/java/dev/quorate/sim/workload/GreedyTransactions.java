@@ -1,5 +1,6 @@
 package dev.quorate.sim.workload;
 
+import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.node.TransactionClient;
@@ -37,6 +38,8 @@ public final class GreedyTransactions {
         overlappingTransactions();
         slowBodyInABatch();
         slowSnapshots();
+        longComputation();
+        longReading();
     }
 
     /// The snapshot and the backup wait for it, and form no convoy.
@@ -100,11 +103,48 @@ public final class GreedyTransactions {
         besideModestClients(5_000);
     }
 
+    /// The body outlasts the deadline of writers, and both succeed.
+    private void longComputation() {
+        once(
+                anyNode(),
+                1_000,
+                (node, client) ->
+                        client.withDeadline(MINUTE)
+                                .snapshot(all -> readAll(all) + sleep(node, 6_000)));
+        besideModestClients(5_000);
+    }
+
+    /// Writers wait for a body that needs its locks to the end, as the manual says.
+    private void longReading() {
+        once(
+                anyNode(),
+                1_000,
+                (node, client) ->
+                        client.withDeadline(MINUTE)
+                                .snapshot(all -> {
+                                    for (int i = 0; i < 12; i++) {
+                                        sleep(node, 400);
+                                        all.read(BankModel.BANKS.getFirst(), "read" + i, false);
+                                    }
+                                    return 0;
+                                }));
+        repeat(anyNode(), 200, (_, client) -> add(client.withDeadline(MINUTE), "patient"));
+        awaitClients();
+    }
+
+    private static long readAll(ClusterSnapshot all) {
+        return all.readEach(BankModel.BANKS.getFirst(), true).size();
+    }
+
     private void besideModestClients(long millisMax) {
         for (int i = 0; i < 3; i++) {
             String key = "modest" + i;
             repeat(anyNode(), 500, within(millisMax, (_, client) -> add(client, key)));
         }
+        awaitClients();
+    }
+
+    private void awaitClients() {
         cluster.await(
                 "all clients to end",
                 MINUTE.multipliedBy(3),

@@ -399,6 +399,11 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
         return sizes;
     }
 
+    @Override
+    public boolean needsVersionFive() {
+        return services.values().stream().anyMatch(one -> DataVersion.isStrict(one.version()));
+    }
+
     /// A codec that does not stream also needs arrays with the encoded state.
     @Override
     public int copiesPerSave() {

@@ -11,7 +11,6 @@ import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -35,12 +34,6 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
         BytesWriter out = new BytesWriter().bytes(services);
         changes.forEach(change -> change.writeTo(out));
         return out.finish();
-    }
-
-    static Bytes written(StateMachine.Checkpoint checkpoint) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        checkpoint.writeTo(all::write);
-        return Bytes.wrap(all.toByteArray());
     }
 
     RowWalk rowsOf(VShardId vshard) {
@@ -67,7 +60,12 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
             @Override
             public void writeTo(StateMachine.SnapshotWriter out) {
                 out.write(new byte[] {SNAPSHOT_FORMAT}, 0, 1);
-                writePart(written(services), out);
+                // the first pass only counts, so that the services need no array
+                int[] length = {0};
+                services.writeTo((_, _, count) -> length[0] = Math.addExact(length[0], count));
+                out.write(
+                        new BytesWriter().i32(length[0]).finish().toByteArray(), 0, Integer.BYTES);
+                services.writeTo(out);
                 writePart(
                         TableChange.encode(rules(view.declarations(), floors, VShardSet.ALL)), out);
                 RowWalk walk = new RowWalk(view.reader(), 0, VShardId.COUNT);
@@ -118,17 +116,26 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
         return read(in, read(in, Integer.BYTES).asBuffer().getInt());
     }
 
+    static void copyPart(StateMachine.SnapshotReader in, StateMachine.SnapshotWriter out) {
+        copy(in, read(in, Integer.BYTES).asBuffer().getInt(), out);
+    }
+
     private static Bytes read(StateMachine.SnapshotReader in, int length) {
         BytesWriter all = new BytesWriter();
+        copy(in, length, (piece, _, count) -> all.raw(piece, count));
+        return all.finish();
+    }
+
+    static void copy(StateMachine.SnapshotReader in, long length, StateMachine.SnapshotWriter out) {
         byte[] piece = new byte[Math.clamp(length, 1, PAGE_BYTES)];
-        while (all.length() < length) {
-            int count = in.read(piece, 0, Math.min(piece.length, length - all.length()));
+        for (long left = length; left > 0; ) {
+            int count = in.read(piece, 0, (int) Math.min(piece.length, left));
             if (count < 0) {
                 throw new MalformedBytes("the snapshot of tables ends early");
             }
-            all.raw(piece, count);
+            out.write(piece, 0, count);
+            left -= count;
         }
-        return all.finish();
     }
 
     StateExport export(StateExport services) {

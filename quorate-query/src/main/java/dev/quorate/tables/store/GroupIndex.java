@@ -1,12 +1,12 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Base64;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
@@ -33,14 +33,15 @@ final class GroupIndex implements AutoCloseable {
     /// that they do not delay the journal's fsync.
     private static final double CACHED_MIB_MAX = 1;
 
-    private static final String FORMAT = "1";
-    private static final String FORMAT_KEY = "format";
-    private static final String INDEX_KEY = "applied";
-    private static final String STATE_KEY = "state";
-
     /// Work on an indexing thread.
     interface Work {
         void run(IndexWriter writer) throws IOException;
+    }
+
+    /// Prepares a commit, on an indexing thread.
+    interface Save {
+        /// Null to skip the commit.
+        @Nullable CommittedState after(CommittedState previous, Directory files) throws IOException;
     }
 
     private final IndexingThreads threads;
@@ -49,7 +50,6 @@ final class GroupIndex implements AutoCloseable {
     private final IndexWriter writer;
     private final DocumentSets sets = new DocumentSets();
     private final Semaphore room = new Semaphore(QUEUE_BYTES_MAX);
-    private final Bytes openedState;
     private volatile long durableIndex;
     private volatile boolean isClosing;
 
@@ -58,6 +58,7 @@ final class GroupIndex implements AutoCloseable {
     private @Nullable TableView unchanged;
 
     // on the indexing threads, one at a time
+    private CommittedState committed;
     private @Nullable DirectoryReader newest;
     // the vShards that have changed since `newest` was opened
     private final BitSet stale = new BitSet();
@@ -83,21 +84,20 @@ final class GroupIndex implements AutoCloseable {
         }
         Map<String, String> commit = new HashMap<>();
         writer.getLiveCommitData().forEach(entry -> commit.put(entry.getKey(), entry.getValue()));
-        if (!commit.getOrDefault(FORMAT_KEY, FORMAT).equals(FORMAT)) {
-            IOUtils.close(writer::rollback, directory);
-            throw new IOException(
-                    "it has format "
-                            + commit.get(FORMAT_KEY)
-                            + "; start the node with a newer release");
+        committed = new CommittedState(commit);
+        try {
+            committed.verify(files);
+        } catch (IOException | RuntimeException failure) {
+            IOUtils.closeWhileHandlingException(writer::rollback, directory);
+            throw failure;
         }
-        durableIndex = Long.parseLong(commit.getOrDefault(INDEX_KEY, "0"));
-        openedState = Bytes.wrap(Base64.getDecoder().decode(commit.getOrDefault(STATE_KEY, "")));
+        durableIndex = committed.index();
         threads.opened();
     }
 
-    /// What was committed beside the rows; empty for a new index.
-    Bytes openedState() {
-        return openedState;
+    /// Reads what was committed beside the rows, before any work is queued.
+    void load(Consumer<SnapshotReader> services, Consumer<Bytes> rules) {
+        committed.load(files, services, rules);
     }
 
     long durableIndex() {
@@ -215,25 +215,16 @@ final class GroupIndex implements AutoCloseable {
     }
 
     /// Queues one commit of all changes so far, the applied index and the other state (rule R3).
-    ///
-    /// @param state gives null to leave the commit out
-    void commit(long index, Supplier<@Nullable Bytes> state) {
+    void commit(Save save) {
         var _ =
                 queue(open -> {
-                    Bytes other = state.get();
-                    if (other != null) {
-                        open.setLiveCommitData(
-                                Map.of(
-                                                FORMAT_KEY,
-                                                FORMAT,
-                                                INDEX_KEY,
-                                                Long.toString(index),
-                                                STATE_KEY,
-                                                Base64.getEncoder()
-                                                        .encodeToString(other.toByteArray()))
-                                        .entrySet());
+                    CommittedState next = save.after(committed, files);
+                    if (next != null) {
+                        open.setLiveCommitData(next.data().entrySet());
                         open.commit();
-                        durableIndex = index;
+                        committed = next;
+                        durableIndex = next.index();
+                        next.deleteOtherFiles(files);
                     }
                     if (newest != null) {
                         var _ = reopen(); // or it would keep the files of merged segments

@@ -19,7 +19,6 @@ import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +54,8 @@ final class TablesMachine
     private final List<GroupIndex.Work> batch = new ArrayList<>();
 
     private BiConsumer<String, Throwable> warnings = (_, _) -> {};
+    private Supplier<Spool> spools = Spool::inMemory;
+    private volatile boolean isStreamed;
     private long appliedIndex;
     private long committingIndex;
     private boolean isClosed;
@@ -64,14 +66,10 @@ final class TablesMachine
         this.files = files;
         appliedIndex = index.durableIndex();
         committingIndex = appliedIndex;
-        if (!index.openedState().isEmpty()) {
-            BytesReader state = new BytesReader(index.openedState());
-            load(state.bytes(), state.bytes());
-        }
+        index.load(in -> services.restore(appliedIndex, in), this::loadRules);
     }
 
-    private void load(Bytes ofServices, Bytes bounds) {
-        services.restore(appliedIndex, new ByteArrayInputStream(ofServices.toByteArray())::read);
+    private void loadRules(Bytes bounds) {
         floors.clear();
         declarations.remove(VShardSet.ALL);
         List<TableChange> rules = TableChange.readAll(new BytesReader(bounds));
@@ -244,21 +242,24 @@ final class TablesMachine
         Checkpoint ofServices = services.checkpoint();
         Bytes bounds =
                 TableChange.encode(FrozenTables.rules(declarations, floors.all(), VShardSet.ALL));
-        index.commit(
-                appliedIndex,
-                () -> {
-                    try (ofServices) {
-                        ofServices.verify();
-                        return state(FrozenTables.written(ofServices), bounds);
-                    } catch (UnloadableState failure) {
-                        warnings.accept("Tables are not committed, and their log is kept", failure);
-                        return null;
-                    }
-                });
+        GroupIndex.Save save = saving(ofServices::writeTo, bounds);
+        index.commit((previous, directory) -> {
+            try (ofServices) {
+                ofServices.verify();
+                return save.after(previous, directory);
+            } catch (UnloadableState failure) {
+                warnings.accept("Tables are not committed, and their log is kept", failure);
+                return null;
+            }
+        });
     }
 
-    private static Bytes state(Bytes ofServices, Bytes bounds) {
-        return new BytesWriter().bytes(ofServices).bytes(bounds).finish();
+    /// The services get a file once no older release could load them anyway.
+    private GroupIndex.Save saving(Consumer<SnapshotWriter> ofServices, Bytes bounds) {
+        long at = appliedIndex;
+        return needsVersionFive()
+                ? (previous, directory) -> previous.next(directory, at, ofServices, bounds)
+                : (_, _) -> CommittedState.inline(at, ofServices, bounds);
     }
 
     @Override
@@ -270,7 +271,13 @@ final class TablesMachine
     @Override
     public void restore(long restoredIndex, SnapshotReader in) {
         FrozenTables.readFormat(in);
-        Bytes ofServices = FrozenTables.readPart(in);
+        try (Spool ofServices = spools.get()) {
+            FrozenTables.copyPart(in, ofServices);
+            restore(restoredIndex, ofServices, in);
+        }
+    }
+
+    private void restore(long restoredIndex, Spool ofServices, SnapshotReader in) {
         Bytes bounds = FrozenTables.readPart(in);
         index.change(0, index.clearing());
         for (Bytes page = FrozenTables.readPart(in);
@@ -285,8 +292,12 @@ final class TablesMachine
         }
         appliedIndex = restoredIndex;
         committingIndex = restoredIndex;
-        load(ofServices, bounds);
-        index.commit(restoredIndex, () -> state(ofServices, bounds));
+        services.restore(restoredIndex, ofServices.reader());
+        loadRules(bounds);
+        index.commit(
+                saving(
+                        out -> FrozenTables.copy(ofServices.reader(), ofServices.length(), out),
+                        bounds));
         index.await();
         requireWorking();
     }
@@ -443,8 +454,9 @@ final class TablesMachine
     }
 
     @Override
-    public void spoolTo(Supplier<Spool> spools) {
-        ((ServiceHeap) services).spoolTo(spools);
+    public void spoolTo(Supplier<Spool> source) {
+        spools = source;
+        ((ServiceHeap) services).spoolTo(source);
     }
 
     @Override
@@ -454,12 +466,18 @@ final class TablesMachine
 
     @Override
     public Map<String, Long> measure(ToLongFunction<@Nullable Object> meter) {
+        isStreamed = needsVersionFive();
         return ((ServiceHeap) services).measure(meter);
     }
 
-    /// A commit of the index takes the encoded services as one array.
+    @Override
+    public boolean needsVersionFive() {
+        return ((ServiceHeap) services).needsVersionFive();
+    }
+
+    /// Before cluster version 5, a commit of the index takes the encoded services as one array.
     @Override
     public int copiesPerSave() {
-        return 4;
+        return isStreamed ? ((ServiceHeap) services).copiesPerSave() : 4;
     }
 }

@@ -169,7 +169,7 @@ class DamagedIndexTest {
                             () -> {
                                 switch (use) {
                                     case "read" -> view.find(TABLE, "{a}500");
-                                    case "snapshot" -> FrozenTables.written(snapshot);
+                                    case "snapshot" -> SimTablesMachine.written(snapshot);
                                     case "move" -> move.next(1 << 20);
                                     default ->
                                             backup.pieces(Table.vshardOf("a"), 1 << 20)

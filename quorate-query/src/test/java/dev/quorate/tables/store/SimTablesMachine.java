@@ -15,6 +15,7 @@ import dev.quorate.types.Hash64;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -55,6 +56,12 @@ final class SimTablesMachine implements StoredMachine, TransactionalStateMachine
             throw new UncheckedIOException(failure);
         }
         appliedIndex = live.durableApplied();
+    }
+
+    static Bytes written(Checkpoint checkpoint) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        checkpoint.writeTo(all::write);
+        return Bytes.wrap(all.toByteArray());
     }
 
     TableView view() {
@@ -137,7 +144,7 @@ final class SimTablesMachine implements StoredMachine, TransactionalStateMachine
     @Override
     public long stateHash() {
         try (Checkpoint state = checkpoint()) {
-            return Hash64.of(FrozenTables.written(state));
+            return Hash64.of(written(state));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
+import dev.quorate.service.DataVersion;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.sim.OperationContract;
@@ -24,6 +25,8 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,9 +113,71 @@ class TablesMachineTest {
                         presence("p"),
                         floor(2),
                         delete("a"),
+                        strictPresence("q"),
                         put("{m}c", 1),
                         put("a", 3),
                         put("{m}b", 4)));
+    }
+
+    /// A command of cluster version 5.
+    private static Bytes strictPresence(String key) {
+        return new ServiceRequest(
+                        Geofences.PRESENCE.name(),
+                        key,
+                        Geofences.PRESENCE
+                                .commands()
+                                .strict()
+                                .encode(new Geofences.Presence(List.of("f"))))
+                .encode(DataVersion.of(1, ClusterVersion.V5));
+    }
+
+    private static List<Path> serviceFiles(Path node) throws IOException {
+        try (Stream<Path> files = Files.list(node.resolve(GROUP.toString()))) {
+            return files.filter(file -> file.getFileName().toString().startsWith("services-"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void fromVersionFiveOnServicesAreStreamedToAVerifiedFile() throws IOException {
+        Path home = directory.resolve("streamed");
+        Tables node = Tables.in(home, Geofences.PRESENCE);
+        List<StateScan.Row> flushed;
+        try (TablesMachine machine = (TablesMachine) node.open(GROUP)) {
+            apply(machine, presence("old"));
+            machine.flush();
+            assertThat(serviceFiles(home)).as("an older release can still open it").isEmpty();
+            for (int i = 0; i < 3; i++) {
+                apply(machine, strictPresence("new" + i));
+                machine.flush();
+            }
+            flushed = rows(machine);
+            machine.measure(_ -> 0);
+            assertThat(machine.copiesPerSave()).isOne();
+        }
+        assertThat(serviceFiles(home)).singleElement().asString().endsWith("services-3");
+        // as if a crash had interrupted the next commit
+        Files.writeString(serviceFiles(home).getFirst().resolveSibling("services-4"), "torn");
+
+        try (TablesMachine machine = (TablesMachine) node.open(GROUP)) {
+            assertThat(rows(machine)).isNotEmpty().isEqualTo(flushed);
+            try (StateMachine.Checkpoint snapshot = machine.checkpoint()) {
+                apply(machine, strictPresence("lost"));
+                machine.restore(
+                        index,
+                        new ByteArrayInputStream(SimTablesMachine.written(snapshot).toByteArray())
+                                ::read);
+            }
+        }
+        try (TablesMachine machine = (TablesMachine) node.open(GROUP)) {
+            assertThat(rows(machine)).isEqualTo(flushed);
+        }
+
+        assertThat(serviceFiles(home)).hasSize(1);
+        byte[] content = Files.readAllBytes(serviceFiles(home).getFirst());
+        content[content.length / 2] ^= 1;
+        Files.write(serviceFiles(home).getFirst(), content);
+        assertThatThrownBy(() -> node.open(GROUP)).hasMessageContaining("services-4 is damaged");
     }
 
     @Test
@@ -205,7 +270,8 @@ class TablesMachineTest {
         TablesMachine restored = open();
         restored.restore(
                 index,
-                new ByteArrayInputStream(FrozenTables.written(target.checkpoint()).toByteArray())
+                new ByteArrayInputStream(
+                                SimTablesMachine.written(target.checkpoint()).toByteArray())
                         ::read);
         assertThat(rows(restored)).isEqualTo(rows(source));
         try (TableView view = restored.view()) {
@@ -236,7 +302,7 @@ class TablesMachineTest {
     @Test
     void aViewObeysItsMaskAndSurvivesRemovalAndRestore() {
         TablesMachine machine = open();
-        byte[] empty = FrozenTables.written(machine.checkpoint()).toByteArray();
+        byte[] empty = SimTablesMachine.written(machine.checkpoint()).toByteArray();
         IntStream.range(0, 200)
                 .forEach(i -> apply(machine, put(i % 2 == 0 ? "k" + i : "{m}" + i, i)));
         GatherOperation<Scannable, Long, Long> sum =

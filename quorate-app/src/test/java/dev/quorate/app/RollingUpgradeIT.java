@@ -96,7 +96,9 @@ class RollingUpgradeIT {
             fleet.run(1, "check").expect(0);
         }
         print("node 3 has returned to the released build; " + load.describe());
-        assertThat(upgrade(fleet, "finalize")).contains("cannot be finalized while [n3]");
+        assertThat(upgrade(fleet, "finalize"))
+                .contains("cannot be finalized while [n3]")
+                .doesNotEndWith("exit code 0");
         restart(fleet, load, 3);
         awaitStatus(fleet, "each can return to its previous build");
     }
@@ -155,8 +157,8 @@ class RollingUpgradeIT {
         CommandLine line = Main.commandLine();
         line.setOut(new PrintWriter(printed));
         line.setErr(new PrintWriter(printed));
-        line.execute(command.toArray(String[]::new));
-        return printed.toString().replaceAll("\\s+", " ");
+        int code = line.execute(command.toArray(String[]::new));
+        return printed.toString().replaceAll("\\s+", " ") + "exit code " + code;
     }
 
     private static void print(String line) {

@@ -14,8 +14,10 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StateScan;
+import dev.quorate.api.Viewable;
 import dev.quorate.core.NodeInput;
 import dev.quorate.node.coordination.Subscription;
+import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.health.Problem;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
@@ -32,6 +34,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -80,6 +83,15 @@ class UserFailuresTest {
                     Formats.LONG,
                     (_, _, _, _) -> reach("gather"),
                     (_, _, _) -> reach("combine"));
+
+    private static final GatherOperation<AutoCloseable, Long, Long> VIEWING =
+            GatherOperation.of(
+                    "viewing",
+                    AutoCloseable.class,
+                    Formats.LONG,
+                    Formats.LONG,
+                    (_, _, _, _) -> 1L,
+                    (_, left, right) -> left + right);
 
     private static final AtomicReference<Armed> ARMED = new AtomicReference<>();
     private static final Queue<String> LOG = new ConcurrentLinkedQueue<>();
@@ -243,13 +255,31 @@ class UserFailuresTest {
         }
 
         @Override
+        public List<Long> storedBytes(GroupId group, List<VShardId> vshards) {
+            reach("storedBytes");
+            return List.of();
+        }
+
+        @Override
         public int versionOf(Bytes command) {
             reach("versionOf");
             return services.versionOf(command);
         }
     }
 
-    private static final class Machine extends Registers {
+    private static final class Machine extends Registers implements Viewable<AutoCloseable> {
+        @Override
+        public AutoCloseable view() {
+            reach("view");
+            return () -> {};
+        }
+
+        @Override
+        public void restore(long index, SnapshotReader in) {
+            reach("restore");
+            super.restore(index, in);
+        }
+
         @Override
         public List<Bytes> apply(List<Command> commands) {
             reach("apply");
@@ -419,8 +449,11 @@ class UserFailuresTest {
     @ParameterizedTest
     @EnumSource
     void theOtherServicesContinue(Fault fault) throws IOException {
+        Armed atStart = new Armed("storedBytes", fault);
+        ARMED.set(atStart);
         try (Quorate started = start(new Factory(Services.of(FAULTY, OTHER)))) {
             node = started;
+            awaitReport(atStart, List.of());
             node.queries().register(GATHER);
             long count = node.service(OTHER).write(KEY, 0L);
             for (var place : places().entrySet()) {
@@ -454,6 +487,8 @@ class UserFailuresTest {
                             node.shards()
                                     .read(new byte[1], new byte[1], ReadLevel.LINEARIZABLE)
                                     .join());
+            node.queries().register(VIEWING);
+            requireReport(new Armed("view", fault), () -> node.queries().gather(VIEWING, 0L));
             int group = 0;
             for (String place : List.of("apply", "tickAtMicros")) {
                 int next = ++group;
@@ -477,21 +512,58 @@ class UserFailuresTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aFailedRestoreEndsAtMostTheStartOfASingleNode(Fault fault) throws IOException {
+        try (Quorate started = start(_ -> new Machine())) {
+            // a state is saved after a MiB of entries
+            Bytes large = Bytes.utf8("a=" + "x".repeat(200_000));
+            await().atMost(LIMIT)
+                    .until(() -> {
+                        var _ =
+                                started.group(new GroupId(1))
+                                        .submit(large, LIMIT, NodeInput.Reach.FORWARD)
+                                        .join();
+                        try (Stream<Path> files = Files.walk(directory.resolve("states"))) {
+                            return files.anyMatch(file -> file.toString().endsWith(".state"));
+                        }
+                    });
+        }
+        Armed armed = new Armed("restore", fault);
+        ARMED.set(armed);
+        if (fault != Fault.INTERRUPT) {
+            assertThatThrownBy(() -> Quorate.startSingle(directory, _ -> new Machine()))
+                    .isInstanceOf(StartRefused.class)
+                    .hasMessageContaining(armed.toString());
+        }
+        try (Quorate started = Quorate.startSingle(directory, _ -> new Machine())) {
+            node = started;
+            if (fault == Fault.INTERRUPT) {
+                awaitReport(armed, List.of());
+            }
+            assertThat(set(1).join()).isInstanceOf(Outcome.Applied.class);
+        }
+    }
+
     private CompletableFuture<Outcome> set(int group) {
         return node.group(new GroupId(group))
                 .submit(Bytes.utf8("a=1"), Duration.ofSeconds(2), NodeInput.Reach.FORWARD);
     }
 
     private void requireReport(Armed armed, Runnable trigger) {
-        String text = armed.fault() == Fault.INTERRUPT ? "thread interrupted" : armed.toString();
         List<String> before = problems();
         ARMED.set(armed);
         Throwable thrown = catchThrowable(trigger::run);
         if (armed.fault() == Fault.INTERRUPT) {
             assertThat(thrown).as("%s", armed).isNull();
         } else if (thrown != null) {
-            assertThat(thrown).hasStackTraceContaining(text);
+            assertThat(thrown).hasStackTraceContaining(armed.toString());
         }
+        awaitReport(armed, before);
+    }
+
+    private void awaitReport(Armed armed, List<String> before) {
+        String text = armed.fault() == Fault.INTERRUPT ? "thread interrupted" : armed.toString();
         await(armed.toString())
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(LIMIT)

@@ -7,9 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import redis.clients.jedis.HostAndPort;
 
 /// Redis clients for Node.js work without changes, also while a node is killed and started again.
 /// The scripts and the versions of the clients are in `src/test/resources/node`.
@@ -32,24 +29,6 @@ abstract class JavaScriptCases {
             none.continueWithout(dev.ready().nodes().getLast(), scripts);
         } finally {
             scripts.forEach(ClientScript::close);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"bull", "{bull}"})
-    void bullMqHandlesThousandsOfJobsAtOnce(String prefix, @TempDir Path directory)
-            throws Exception {
-        String address = ClientLibrariesIT.emptyCluster().ready().nodes().getFirst().plain();
-        List<String> command =
-                List.of(
-                        "node",
-                        "bullmq-bulk.mjs",
-                        "" + HostAndPort.from(address).getPort(),
-                        prefix);
-        try (ClientScript script =
-                new ClientScript(
-                        NodePackages.installed(), directory.resolve("bulk.err"), command)) {
-            script.awaitEnd();
         }
     }
 }

@@ -28,6 +28,8 @@ module dev.quorate.node {
             com.fasterxml.jackson.databind,
             dev.quorate.admin,
             quorate.app;
+    exports dev.quorate.node.memory to
+            dev.quorate.sim;
     exports dev.quorate.node.query to
             dev.quorate.sim;
     exports dev.quorate.node.recovery to

@@ -365,7 +365,8 @@ final class NodeParts {
     private ServiceBudget budgetOf(ServiceMeter meter) {
         machines.measureWith(meter);
         ServiceBudget budget =
-                new ServiceBudget(port, catalog.self(), meter::sizes, Scheduler.system());
+                new ServiceBudget(
+                        port, catalog.self(), meter::sizes, port::linked, Scheduler.system());
 
         var _ =
                 health.ended()

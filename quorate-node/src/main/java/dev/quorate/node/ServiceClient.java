@@ -3,15 +3,13 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.call.OpenSnapshot;
 import dev.quorate.node.call.ServiceUpgrade;
-import dev.quorate.node.memory.ServiceBudget;
+import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
-import dev.quorate.service.GrowthQuery;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
@@ -54,6 +52,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     private final Quorate node;
     private final Session session;
     private final Duration limit;
+    private final BudgetGate budget;
 
     ServiceClient(Service<C, Q, A> service, Quorate node) {
         this(service, node, node.shards().session(), Shards.DEFAULT_DEADLINE);
@@ -64,6 +63,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         this.node = node;
         this.session = session;
         this.limit = limit;
+        budget = new BudgetGate(node.serviceBudget(), node.shards(), node.scheduler());
     }
 
     /// The same client with another deadline for each read and write than the default of 5 seconds.
@@ -322,48 +322,15 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                 .whenActive(
                         new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ true),
                         limit,
-                        left -> withinBudget(key, entry, left, send, unsent),
+                        time ->
+                                budget.submit(
+                                        service.name(),
+                                        vshard(key),
+                                        entry,
+                                        time,
+                                        left -> send.apply(entry, left),
+                                        unsent),
                         unsent);
-    }
-
-    /// While the service is over its budget, first asks a replica whether the command would enlarge
-    /// it.
-    private CompletableFuture<Outcome> withinBudget(
-            String key,
-            Bytes entry,
-            Duration time,
-            BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send,
-            Function<Outcome.Rejected, Outcome> unsent) {
-        ServiceBudget.Excess excess = node.serviceBudget().excess(service.name());
-        if (excess == null) {
-            return send.apply(entry, time);
-        }
-        long untilNanos = System.nanoTime() + time.toNanos();
-        Bytes query =
-                new GrowthQuery(excess.level() == ServiceAlerts.Level.OVERFULL, entry).encode();
-        CompletableFuture<Outcome> asked =
-                node.shards().ask(vshard(key), query, ReadLevel.LINEARIZABLE, time, Reach.FORWARD);
-        return GivingUp.on(
-                asked,
-                asked.thenCompose(trial -> {
-                    if (!(trial instanceof Outcome.Applied reply)) {
-                        return CompletableFuture.completedFuture(
-                                trial instanceof Outcome.Rejected refusal
-                                        ? unsent.apply(refusal)
-                                        : trial);
-                    }
-                    if (!reply.result().equals(GrowthQuery.GROWS)) {
-                        return send.apply(
-                                entry,
-                                Duration.ofNanos(Math.max(1, untilNanos - System.nanoTime())));
-                    }
-                    ServiceFullException full =
-                            new ServiceFullException(service.name(), excess.node());
-                    Outcome outcome = unsent.apply(full.outcome());
-                    return outcome instanceof Outcome.Rejected
-                            ? CompletableFuture.failedFuture(full)
-                            : CompletableFuture.completedFuture(outcome);
-                }));
     }
 
     /// Encodes a command, and checks that it can be decoded: one that cannot would stop all

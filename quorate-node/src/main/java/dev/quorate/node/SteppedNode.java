@@ -11,6 +11,8 @@ import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
+import dev.quorate.node.memory.BudgetGate;
+import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.QueryPorts;
@@ -30,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The client side of a node whose core is stepped by the caller: the routing, retries, backup and
@@ -49,6 +53,7 @@ public final class SteppedNode implements Cluster {
     private final Shards shards;
     private final LoadMeter load;
     private @Nullable Queries queries;
+    private @Nullable ServiceBudget budget;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -140,6 +145,16 @@ public final class SteppedNode implements Cluster {
         return upgrade;
     }
 
+    /// Starts the memory budget of services, once.
+    ///
+    /// @param isLinked whether this node has a link to another one
+    public BudgetGate startBudget(Supplier<ServiceSizes> sizes, Predicate<NodeId> isLinked) {
+        ServiceBudget started = new ServiceBudget(zero, self, sizes, isLinked, scheduler);
+        started.start();
+        budget = started;
+        return new BudgetGate(started, shards, scheduler);
+    }
+
     /// Creates a client like [Quorate#transactionClient]; a node should have only one.
     ///
     /// @param machines what all nodes host
@@ -152,7 +167,7 @@ public final class SteppedNode implements Cluster {
                         this::group,
                         machines,
                         versions,
-                        _ -> null,
+                        service -> budget == null ? null : budget.excess(service),
                         this::version,
                         gateway.boundary().code()));
     }

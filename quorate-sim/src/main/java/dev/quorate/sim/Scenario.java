@@ -216,6 +216,13 @@ public enum Scenario {
             return ServiceRun.ofFailures(label(), draw);
         }
     },
+    /// A service outgrows the memory budget of one node, which also restarts.
+    SERVICE_BUDGET {
+        @Override
+        Simulation play(Draw draw) {
+            return ServiceRun.ofGrowth(label(), draw);
+        }
+    },
     /// Long transactions and slow snapshots never make a modest client fail.
     GREEDY_TRANSACTIONS {
         @Override

@@ -4,6 +4,7 @@ import dev.quorate.service.Services;
 import dev.quorate.sim.workload.BankModel;
 import dev.quorate.sim.workload.FailingServices;
 import dev.quorate.sim.workload.GreedyTransactions;
+import dev.quorate.sim.workload.GrowingService;
 import dev.quorate.sim.workload.ServiceNodes;
 import dev.quorate.sim.workload.ServiceWorkload;
 import dev.quorate.sim.world.Rollout;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// One run of services and their clients, under faults and moves.
 record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAudit audit) {
@@ -82,7 +84,28 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
 
     /// Greedy and modest clients of the bank's services, without faults.
     static Simulation ofGreedyClients(String label, Scenario.Draw draw) {
-        Services services = BankModel.SERVICES;
+        return scripted(
+                label,
+                draw,
+                BankModel.SERVICES,
+                (cluster, nodes) -> new GreedyTransactions(cluster, nodes).play());
+    }
+
+    /// A service that outgrows its memory budget.
+    static Simulation ofGrowth(String label, Scenario.Draw draw) {
+        return scripted(
+                label,
+                draw,
+                GrowingService.SERVICES,
+                (cluster, nodes) -> new GrowingService(cluster, nodes).play());
+    }
+
+    /// Plays a script at the newest cluster version, without random faults.
+    private static Simulation scripted(
+            String label,
+            Scenario.Draw draw,
+            Services services,
+            BiConsumer<SimCluster, ServiceNodes> script) {
         ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ false);
         SimConfig config =
                 draw.shape(SimConfig.ordinary(3, 1 + draw.random.nextInt(4)), Faults.NONE, 1)
@@ -120,7 +143,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                             () -> simulation.newestView().version() == ClusterVersion.LATEST,
                             Duration.ofMinutes(1))
                     .run(Duration.ofSeconds(3));
-            new GreedyTransactions(cluster, application).play();
+            script.accept(cluster, application);
             return simulation;
         } finally {
             application.close();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ public final class ServiceBudget {
     private final GroupZero zero;
     private final NodeId self;
     private final Supplier<ServiceSizes> sizes;
+    private final Predicate<NodeId> isLinked;
     private final Scheduler scheduler;
 
     // used by one poll at a time
@@ -45,7 +47,12 @@ public final class ServiceBudget {
     public record Excess(NodeId node, Level level) {}
 
     public ServiceBudget(
-            GroupZero zero, NodeId self, Supplier<ServiceSizes> sizes, Scheduler scheduler) {
+            GroupZero zero,
+            NodeId self,
+            Supplier<ServiceSizes> sizes,
+            Predicate<NodeId> isLinked,
+            Scheduler scheduler) {
+        this.isLinked = isLinked;
         this.zero = zero;
         this.self = self;
         this.sizes = sizes;
@@ -124,7 +131,7 @@ public final class ServiceBudget {
             NodeId id = node.id();
             // a node that is down could never withdraw its alert
             Map<String, Level> levels =
-                    id.equals(self) ? own : zero.linked(id) ? alerts.of(id) : Map.of();
+                    id.equals(self) ? own : isLinked.test(id) ? alerts.of(id) : Map.of();
             levels.forEach((service, level) -> {
                 if (level == Level.OVERFULL
                         || (level == Level.FULL && !found.containsKey(service))) {

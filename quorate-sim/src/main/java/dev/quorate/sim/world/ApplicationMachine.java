@@ -8,6 +8,7 @@ import dev.quorate.api.StateScan;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.service.ServiceHeap;
 import dev.quorate.service.Services;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
@@ -22,6 +23,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A state machine of an application, which keeps its state in memory. A flush stores a snapshot,
@@ -60,6 +63,11 @@ public final class ApplicationMachine
     /// Whether a transaction or snapshot holds a slot.
     public boolean hasLocks() {
         return !locks.slots().isEmpty();
+    }
+
+    /// See [ServiceHeap#measure].
+    public Map<String, Long> measure(ToLongFunction<@Nullable Object> meter) {
+        return ((ServiceHeap) live).measure(meter);
     }
 
     Services program() {

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.core.LinkOutages;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Majorities;
 import dev.quorate.metadata.MetadataEntry;
@@ -206,7 +207,11 @@ public final class Membership {
     private MetadataView current(String otherwise) {
         MetadataView view = groupZero.confirmed(APPLIED_WAIT);
         if (view == null) {
-            throw new MembershipRefused(otherwise + ": group 0 does not answer. Retry later.");
+            String lost = groupZero.lostQuorum();
+            throw new MembershipRefused(
+                    otherwise
+                            + ": group 0 does not answer"
+                            + (lost.isEmpty() ? ". Retry later." : "; " + withRemedy(lost)));
         }
         return view;
     }
@@ -346,13 +351,18 @@ public final class Membership {
             case Outcome.Applied(_, var position, _, _, _) ->
                     groupZero.await(position.index(), APPLIED_WAIT);
             case Outcome.Rejected refused ->
-                    throw new MembershipRefused(otherwise + ": " + refused.sentence() + ".");
+                    throw new MembershipRefused(otherwise + ": " + withRemedy(refused.sentence()));
             case Outcome.Unknown(String sentence) ->
                     throw new MembershipRefused(
                             otherwise
                                     + ", or the outcome is unknown: "
-                                    + sentence
-                                    + ". Check the status and retry.");
+                                    + withRemedy(sentence)
+                                    + " Check the status and retry.");
         }
+    }
+
+    /// The quorum may be lost although [#requireQuorum] has not seen it yet.
+    private static String withRemedy(String sentence) {
+        return sentence + (LinkOutages.quorumIn(sentence).isEmpty() ? "." : ". " + RECOVER);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.MetadataEntry;
@@ -42,6 +43,7 @@ class ConditionalCallsTest {
         private final GroupZero real = node.groupZero();
         private final AtomicReference<Runnable> beforeProposal = new AtomicReference<>(() -> {});
         private volatile MetadataView stale = real.view();
+        private volatile Outcome failure;
 
         @Override
         public MetadataView view() {
@@ -59,7 +61,7 @@ class ConditionalCallsTest {
         public Outcome propose(MetadataEntry entry) {
             beforeProposal.getAndSet(() -> {}).run();
             stale = null;
-            return real.propose(entry);
+            return failure == null ? real.propose(entry) : failure;
         }
 
         @Override
@@ -122,6 +124,16 @@ class ConditionalCallsTest {
         new Membership(zero, node::view).label(id, Map.of("zone", "a"));
 
         assertThat(node.membership().labels(id)).containsKeys("disk", "zone");
+    }
+
+    @Test
+    void aQuorumThatIsLostAfterTheChecksGetsItsRemedy() {
+        LaggingGroupZero zero = new LaggingGroupZero();
+        zero.failure = new Outcome.Unknown("g0 has no quorum: n1 cannot reach n2, n3");
+        Membership membership = new Membership(zero, node::view);
+
+        assertThatThrownBy(() -> membership.stay(node.view().self()))
+                .hasMessageContainingAll("cannot reach n2, n3", "`quorate recover`");
     }
 
     @Test

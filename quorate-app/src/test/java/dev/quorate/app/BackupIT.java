@@ -92,11 +92,7 @@ class BackupIT {
                 } finally {
                     stopped.set(true);
                 }
-                // its outcome is unknown if a group changes its leader meanwhile
-                await("all keys are deleted")
-                        .atMost(Clusters.READY)
-                        .ignoreExceptionsMatching(BackupIT::hasOnlyUnknownOutcomes)
-                        .until(() -> jedis.flushAll().equals("OK"));
+                deleteAllKeys(fleet);
                 Instant flushed = Instant.now();
                 await("the changes are archived")
                         .atMost(Clusters.READY)
@@ -303,12 +299,23 @@ class BackupIT {
         return out.toString();
     }
 
-    private static boolean hasOnlyUnknownOutcomes(Throwable failure) {
-        return failure instanceof JedisBroadcastException broadcast
-                && broadcast.getReplies().values().stream()
-                        .allMatch(reply ->
-                                !(reply instanceof Exception error)
-                                        || String.valueOf(error.getMessage())
-                                                .startsWith("UNKNOWN"));
+    /// The client waits longer than the nodes do, so that every error is one of their replies.
+    private static void deleteAllKeys(Fleet fleet) {
+        try (JedisCluster jedis = fleet.jedis(Clusters.READY)) {
+            await("all keys are deleted").atMost(Clusters.READY).until(() -> flush(jedis));
+        }
+    }
+
+    /// @return false if the outcome is unknown, because a group has changed its leader meanwhile
+    private static boolean flush(JedisCluster jedis) {
+        try {
+            return jedis.flushAll().equals("OK");
+        } catch (JedisBroadcastException failure) {
+            assertThat(failure.getReplies().values())
+                    .filteredOn(Exception.class::isInstance)
+                    .map(error -> ((Exception) error).getMessage())
+                    .allSatisfy(message -> assertThat(message).startsWith("UNKNOWN"));
+            return false;
+        }
     }
 }

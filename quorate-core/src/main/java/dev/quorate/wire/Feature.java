@@ -33,7 +33,9 @@ public enum Feature {
     /// Accepts [PeerMessage.QueryFrame].
     QUERIES(12),
     /// Accepts [PeerMessage.Pending].
-    PENDING_WRITES(13);
+    PENDING_WRITES(13),
+    /// Accepts more credit for a bulk transfer than its first window.
+    GROWING_WINDOWS(15);
 
     private final long bit;
 

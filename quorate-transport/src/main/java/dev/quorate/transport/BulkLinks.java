@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 /// loops, so that they do not delay the traffic of [Links].
 ///
 /// The receiver pulls: it sends a request, which the transport does not interpret, and the offset
-/// of the first byte. An interrupted transfer is resumed with a new request at a later offset. At
-/// most [#WINDOW_BYTES] are in flight, so the slower side sets the pace.
+/// of the first byte. An interrupted transfer is resumed with a new request at a later offset. The
+/// bytes in flight are limited, so the slower side sets the pace.
 ///
 /// All methods may be called from any thread and never block.
 public interface BulkLinks {
@@ -22,8 +22,12 @@ public interface BulkLinks {
     /// Longest chunk, in bytes.
     int CHUNK_BYTES_MAX = 32 << 10;
 
-    /// Largest number of bytes in flight of one transfer.
+    /// Largest number of bytes in flight at the beginning of a transfer.
     int WINDOW_BYTES = 128 << 10;
+
+    /// The window doubles up to this size while the receiver has to wait for data, as on a long
+    /// link.
+    int WINDOW_BYTES_MAX = 4 << 20;
 
     /// Bulk transfers of a node without peers.
     BulkLinks NONE = new NoBulk();

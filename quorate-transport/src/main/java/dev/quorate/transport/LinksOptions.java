@@ -31,7 +31,7 @@ public final class LinksOptions {
     private final InetSocketAddress bind;
     private final Pins pins;
     private Timing timing = Timing.DEFAULT;
-    private int udpPayloadBytes = 1350;
+    private int udpPayloadBytes = 1200;
     private int queueBytesMax = 16 << 20;
     private FeatureSet offered = FeatureSet.OURS;
     private BulkOptions bulk = BulkOptions.DEFAULT;
@@ -91,7 +91,7 @@ public final class LinksOptions {
         this.pins = pins;
     }
 
-    /// Default settings: packets of 1350 bytes, 5 s handshake, 5 s idle, 1 s keepalive, redial
+    /// Default settings: packets of 1200 bytes, 5 s handshake, 5 s idle, 1 s keepalive, redial
     /// after 50 ms to 2 s, 16 MiB queued per peer.
     ///
     /// @param bootEpoch increases with each start of this node. Peers refuse a lower one, because

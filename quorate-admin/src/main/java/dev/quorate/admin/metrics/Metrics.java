@@ -10,6 +10,7 @@ import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.NodeDurations;
 import dev.quorate.transport.LinkStats;
+import dev.quorate.transport.SendErrors;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -232,6 +233,11 @@ public final class Metrics {
                             Kind.COUNTER,
                             "How often the link was lost.",
                             LinkStats::losses),
+                    counter(
+                            "quorate_udp_send_errors_total",
+                            "UDP packets that the operating system refused to send; the log has the"
+                                + " cause.",
+                            _ -> SendErrors.count()),
                     counter(
                             "quorate_frames_dropped_total",
                             "Frames from peers that were dropped because this node was overloaded.",

@@ -39,7 +39,7 @@ public record QuorateConfig(
     public static final String FILE = "quorate.toml";
 
     /// Fits an Ethernet frame, also inside a tunnel.
-    private static final int UDP_PAYLOAD_BYTES = 1_350;
+    private static final int UDP_PAYLOAD_BYTES = 1_200;
 
     /// Fits the smallest common MTU of loopback interfaces, that of macOS.
     private static final int LOOPBACK_PAYLOAD_BYTES = 16_000;

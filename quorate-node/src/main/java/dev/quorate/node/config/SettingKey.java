@@ -28,8 +28,9 @@ public enum SettingKey {
             "links.udp-payload",
             SettingType.AUTOMATIC_COUNT,
             "auto",
-            "largest UDP payload sent, in bytes; auto for 1350, or 16000 if links.listen is a"
-                    + " loopback address. Use 8900 if all paths have jumbo frames"),
+            "largest UDP payload sent, in bytes; auto for 1200, which every path carries, or 16000"
+                + " if links.listen is a loopback address. Larger packets, such as 1450, or 8900"
+                + " for jumbo frames, are used only on paths where probes of that size arrive"),
     LINKS_TRANSPORT(
             "links.transport",
             SettingType.TRANSPORT,

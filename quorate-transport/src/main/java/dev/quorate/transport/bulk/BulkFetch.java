@@ -16,6 +16,8 @@ import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.Background;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.Feature;
+import dev.quorate.wire.FeatureSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -34,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     /// Least number of bytes for which new credit is sent.
     private static final int CREDIT_BYTES_MIN = BulkLinks.CHUNK_BYTES_MAX;
+
+    /// The window is too small for the link if the sink waits this long while it takes one window.
+    private static final long STARVED_NANOS = 10_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
@@ -55,8 +60,12 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     private final LinkedBlockingDeque<Event> events = new LinkedBlockingDeque<>();
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile @Nullable Channel stream;
+    private volatile boolean mayGrow;
     // used by the sink's thread only
     private long deliveredBytes;
+    private int windowBytes = BulkLinks.WINDOW_BYTES;
+    private long takenOfWindow;
+    private long waitedNanos;
     // used by the event loop only
     private long nextOffset;
     private long creditBytes = BulkLinks.WINDOW_BYTES;
@@ -86,7 +95,9 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     /// The stream is open: sends the request. On the event loop.
     ///
     /// @param prefix bytes to send before the request
-    public void opened(Channel opened, ByteBuf prefix) {
+    /// @param features those that both nodes have
+    public void opened(Channel opened, ByteBuf prefix, @Nullable FeatureSet features) {
+        mayGrow = features != null && features.has(Feature.GROWING_WINDOWS);
         stream = opened;
         if (over.get()) {
             prefix.release();
@@ -173,7 +184,9 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
         int taken = 0;
         try {
             while (true) {
+                long askedNanos = System.nanoTime();
                 Event event = events.poll(options.idleTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                long waitNanos = System.nanoTime() - askedNanos;
                 switch (event) {
                     case Arrived arrived -> {
                         if (!isSound(arrived)) {
@@ -182,7 +195,7 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
                         taken += arrived.bytes().remaining();
                         sink.chunk(arrived.offset(), arrived.bytes().asReadOnlyBuffer());
                         deliveredBytes += arrived.bytes().remaining();
-                        taken = giveBack(taken);
+                        taken = giveBack(taken + growth(arrived.bytes().remaining(), waitNanos));
                     }
                     case Complete(Done done) -> {
                         return complete(done);
@@ -226,6 +239,22 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     private BulkFailure damaged(String what) {
         return new BulkFailure(
                 BulkFailure.Code.DAMAGED, Retry.NOW, what + " from " + peer + " are damaged");
+    }
+
+    /// Counts a chunk, and returns the bytes by which the window grows.
+    private int growth(int bytes, long waitNanos) {
+        waitedNanos += waitNanos;
+        takenOfWindow += bytes;
+        if (takenOfWindow < windowBytes) {
+            return 0;
+        }
+        boolean grows =
+                mayGrow && waitedNanos >= STARVED_NANOS && windowBytes < BulkLinks.WINDOW_BYTES_MAX;
+        int more = grows ? windowBytes : 0;
+        windowBytes += more;
+        takenOfWindow = 0;
+        waitedNanos = 0;
+        return more;
     }
 
     /// Sends new credit to the peer, once there is enough of it.

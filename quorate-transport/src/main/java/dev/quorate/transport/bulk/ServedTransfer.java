@@ -116,7 +116,7 @@ public final class ServedTransfer implements TransferReader.End {
         lock.lock();
         try {
             creditBytes += bytes;
-            if (creditBytes > BulkLinks.WINDOW_BYTES) {
+            if (creditBytes > BulkLinks.WINDOW_BYTES_MAX) {
                 throw new Refused(RefusalCode.PROTOCOL_ERROR, peer + " gave too much credit");
             }
             changed.signalAll();

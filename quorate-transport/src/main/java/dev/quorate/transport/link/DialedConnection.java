@@ -7,6 +7,7 @@ import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.tls.PeerTrust.Standing;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.FeatureSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -99,6 +100,12 @@ public final class DialedConnection {
     /// Address that was dialled.
     public InetSocketAddress address() {
         return address;
+    }
+
+    /// What both nodes support, or null before the peer's hello.
+    public @Nullable FeatureSet features() {
+        Hello theirs = answer;
+        return theirs == null ? null : context.hello().common(theirs);
     }
 
     /// The peer's hello, or null before it arrives.

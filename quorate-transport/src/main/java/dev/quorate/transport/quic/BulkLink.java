@@ -145,7 +145,10 @@ final class BulkLink implements DialedConnection.Owner {
 
     private void opened(DialedConnection connection, QuicStreamChannel stream, BulkFetch fetch) {
         var _ = stream.closeFuture().addListener(_ -> streamEnded(connection));
-        fetch.opened(stream, Unpooled.wrappedBuffer(new byte[] {(byte) LaneReader.TRANSFER}));
+        fetch.opened(
+                stream,
+                Unpooled.wrappedBuffer(new byte[] {(byte) LaneReader.TRANSFER}),
+                connection.features());
     }
 
     private void streamEnded(DialedConnection connection) {

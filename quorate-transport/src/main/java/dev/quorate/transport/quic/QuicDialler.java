@@ -6,6 +6,7 @@ import dev.quorate.transport.link.Dialler;
 import dev.quorate.transport.link.EventLoops;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -36,7 +37,7 @@ final class QuicDialler implements Dialler {
                 UdpSocket.bind(
                         loops,
                         new InetSocketAddress(options.bind().getAddress(), 0),
-                        UdpSocket.slotBytes(options),
+                        options,
                         UdpSocket.tune(new QuicClientCodecBuilder(), options, 0)
                                 .sslEngineProvider(channel -> carrierOf(channel).newEngine(channel))
                                 .build());
@@ -53,7 +54,14 @@ final class QuicDialler implements Dialler {
         QuicCarrier carrier = new QuicCarrier(connection, lanes);
         QuicChannelBootstrap bootstrap =
                 QuicChannel.newBootstrap(socket.channel())
-                        .handler(carrier)
+                        .handler(
+                                new ChannelInitializer<QuicChannel>() {
+                                    @Override
+                                    protected void initChannel(QuicChannel channel) {
+                                        UdpSocket.watchMtu(channel, options);
+                                        channel.pipeline().addLast(carrier);
+                                    }
+                                })
                         .streamHandler(new Uninvited())
                         .attr(CARRIER, carrier)
                         .option(

@@ -65,6 +65,7 @@ final class QuicServer implements PeerListener {
                                 new ChannelInitializer<QuicChannel>() {
                                     @Override
                                     protected void initChannel(QuicChannel channel) {
+                                        UdpSocket.watchMtu(channel, options);
                                         accept(context, channel, purpose.lanes());
                                     }
                                 })
@@ -81,9 +82,7 @@ final class QuicServer implements PeerListener {
                 transfers == null
                         ? new ChannelHandler[] {acks, codec}
                         : new ChannelHandler[] {codec};
-        this.socket =
-                UdpSocket.bind(
-                        purpose.loops(), purpose.bind(), UdpSocket.slotBytes(options), handlers);
+        this.socket = UdpSocket.bind(purpose.loops(), purpose.bind(), options, handlers);
     }
 
     @Override

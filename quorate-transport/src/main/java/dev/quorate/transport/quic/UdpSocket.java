@@ -6,6 +6,7 @@ import dev.quorate.transport.failure.BindFailure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -18,12 +19,16 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.SegmentedDatagramPacket;
+import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
 import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +38,18 @@ import org.slf4j.LoggerFactory;
 /// Uses batched reads (`recvmmsg`) and segmented writes (GSO) with epoll, and plain NIO on other
 /// systems.
 final class UdpSocket {
+    /// Every path that QUIC allows carries this payload (RFC 9000, section 14).
+    static final int PAYLOAD_BYTES_MIN = 1_200;
+
+    /// Linux's `IP_MTU_DISCOVER` and `IPV6_MTU_DISCOVER`. With the value `IP_PMTUDISC_DO` no packet
+    /// is fragmented, so a probe cannot arrive in pieces.
+    private static final ChannelOption<Integer> IPV4_FRAGMENTS =
+            new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10);
+
+    private static final ChannelOption<Integer> IPV6_FRAGMENTS =
+            new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23);
+    private static final int NEVER_FRAGMENT = 2;
+
     /// Datagrams per read, and segments per write.
     private static final int READ_BATCH = 32;
 
@@ -61,7 +78,11 @@ final class UdpSocket {
     /// @throws java.io.UncheckedIOException if the address cannot be bound; the message gives the
     ///   reason
     static UdpSocket bind(
-            EventLoopGroup group, InetSocketAddress address, int slot, ChannelHandler... handlers) {
+            EventLoopGroup group,
+            InetSocketAddress address,
+            LinksOptions options,
+            ChannelHandler... handlers) {
+        int slot = slotBytes(options);
         boolean epoll = Epoll.isAvailable();
         Bootstrap bootstrap =
                 new Bootstrap()
@@ -81,7 +102,9 @@ final class UdpSocket {
                                                         new FlushConsolidationHandler(
                                                                 READ_BATCH,
                                                                 /* consolidateWhenNoReadInProgress= */ true));
-                                        socket.pipeline().addLast(handlers);
+                                        socket.pipeline()
+                                                .addLast(new SendErrorLog())
+                                                .addLast(handlers);
                                     }
                                 });
         if (epoll) {
@@ -100,8 +123,35 @@ final class UdpSocket {
             var _ = group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
             throw BindFailure.of("UDP", address, bound.cause());
         }
+        if (epoll && probesMtu(options)) {
+            forbidFragments(bound.channel());
+        }
         warnIfCapped(bound.channel());
         return new UdpSocket(group, bound.channel());
+    }
+
+    /// Whether connections search for the path's MTU. Loopback carries every size.
+    private static boolean probesMtu(LinksOptions options) {
+        InetAddress host = options.bind().getAddress();
+        return options.udpPayloadBytes() > PAYLOAD_BYTES_MIN
+                && (host == null || !host.isLoopbackAddress());
+    }
+
+    private static void forbidFragments(Channel socket) {
+        for (ChannelOption<Integer> option : List.of(IPV4_FRAGMENTS, IPV6_FRAGMENTS)) {
+            try {
+                socket.config().setOption(option, NEVER_FRAGMENT);
+            } catch (ChannelException otherFamily) {
+                LOG.debug("{} does not apply to {}", option, socket, otherFamily);
+            }
+        }
+    }
+
+    /// Watches the large packets of a new connection, if it may send any.
+    static void watchMtu(QuicChannel connection, LinksOptions options) {
+        if (probesMtu(options)) {
+            connection.pipeline().addLast(new BlackHoleDetector());
+        }
     }
 
     /// Buffer size for one received datagram; announced to peers as the largest accepted one.
@@ -121,6 +171,7 @@ final class UdpSocket {
                 .initialMaxStreamsBidirectional(streamsMax)
                 .initialMaxStreamsUnidirectional(0)
                 .maxSendUdpPayloadSize(options.udpPayloadBytes())
+                .discoverPmtu(probesMtu(options))
                 .maxRecvUdpPayloadSize(slotBytes(options))
                 .congestionControlAlgorithm(QuicCongestionControlAlgorithm.CUBIC);
     }

@@ -1,0 +1,38 @@
+package dev.quorate.transport.quic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class BlackHoleDetectorTest {
+    private final BlackHoleDetector detector = new BlackHoleDetector();
+    private long sent;
+    private long lost;
+
+    private boolean interval(int packetBytes, int sentBytes, int lostBytes) {
+        sent += sentBytes;
+        lost += lostBytes;
+        return detector.isBlackHole(packetBytes, sent, lost);
+    }
+
+    @Test
+    void largePacketsThatKeepGettingLostAreGivenUp() {
+        assertThat(interval(1450, 15_000, 14_500)).isFalse();
+        assertThat(interval(1450, 3_200, 2_900)).isFalse();
+        assertThat(interval(1450, 3_200, 2_900)).isTrue();
+    }
+
+    @Test
+    void ordinaryLossIsNoBlackHole() {
+        for (int i = 0; i < 20; i++) {
+            assertThat(interval(1450, 1_000_000, i % 2 == 0 ? 50_000 : 600_000)).isFalse();
+        }
+    }
+
+    @Test
+    void lostProbesAreNoBlackHole() {
+        for (int i = 0; i < 20; i++) {
+            assertThat(interval(1200, 3_000, 2_900)).isFalse();
+        }
+    }
+}

@@ -31,6 +31,9 @@ public final class ClusterSettings {
     /// dot, for that group. Free text like [#REBALANCE].
     public static final String CONSTRAINTS = "cluster.constraints";
 
+    /// Conditions on the nodes that should lead. Free text like [#REBALANCE].
+    public static final String LEADERS = "cluster.leaders";
+
     /// Prefix of the settings that hold the users of the admin interface. Free text.
     public static final String ADMIN_USER = "admin.user.";
 

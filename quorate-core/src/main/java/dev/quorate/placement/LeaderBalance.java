@@ -59,11 +59,22 @@ final class LeaderBalance {
     }
 
     private boolean mayLead(GroupInfo group, Member member) {
+        return isAble(group, member)
+                && (inventory.isPreferredAsLeader(member.node()) || !hasPreferred(group));
+    }
+
+    private boolean isAble(GroupInfo group, Member member) {
         return inventory.mayLead(group, member) && !load.slow().contains(member.node());
     }
 
+    /// Whether a member can lead that satisfies the operator's conditions on leaders.
+    private boolean hasPreferred(GroupInfo group) {
+        return scheduler.members(group).stream()
+                .anyMatch(one -> inventory.isPreferredAsLeader(one.node()) && isAble(group, one));
+    }
+
     private boolean mayTakeOver(GroupInfo group, Member member) {
-        return inventory.mayTakeOver(group, member) && !load.slow().contains(member.node());
+        return inventory.mayTakeOver(group, member) && mayLead(group, member);
     }
 
     /// Prefers another member if the preferred one may not lead.
@@ -87,6 +98,9 @@ final class LeaderBalance {
     private Reason reason(GroupInfo group, Member member) {
         if (inventory.isDrained(member.node())) {
             return Reason.MAINTENANCE;
+        }
+        if (isAble(group, member)) {
+            return Reason.PREFERENCE;
         }
         return inventory.mayLead(group, member) ? Reason.SLOW : Reason.UNABLE;
     }

@@ -18,7 +18,8 @@ record Move(
     boolean isFree() {
         return switch (reason) {
             case LOST, DRAIN, FILL, QUARANTINED, CONSTRAINT, SPREAD, BALANCE -> to != null;
-            case WITHDRAWN, TRIM, LEADER, UNABLE, MAINTENANCE, SLOW, LOAD, LISTEN -> false;
+            case WITHDRAWN, TRIM, LEADER, UNABLE, MAINTENANCE, SLOW, LOAD, LISTEN, PREFERENCE ->
+                    false;
         };
     }
 }

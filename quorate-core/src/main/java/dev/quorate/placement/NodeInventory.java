@@ -177,6 +177,11 @@ final class NodeInventory {
                 + (constraints.allow(group.id(), node) ? 0 : GroupInfo.MEMBERS_MAX);
     }
 
+    /// Whether the node satisfies the operator's conditions on leaders.
+    boolean isPreferredAsLeader(NodeId node) {
+        return constraints.prefersAsLeader(node);
+    }
+
     /// Whether any group has constraints.
     boolean hasConstraints() {
         return !constraints.isEmpty();

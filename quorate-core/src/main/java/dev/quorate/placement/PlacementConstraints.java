@@ -46,6 +46,8 @@ public final class PlacementConstraints {
     /// The conditions by their setting; placement asks for them very often.
     private final Map<String, List<Condition>> parsed = new HashMap<>();
 
+    private final List<Condition> leaders;
+
     /// One condition.
     private record Condition(String key, boolean excludes, List<String> values) {
         boolean allows(NodeInfo node) {
@@ -62,6 +64,7 @@ public final class PlacementConstraints {
 
     public PlacementConstraints(MetadataView view) {
         this.view = view;
+        leaders = parse(ofLeaders());
         // the settings of single groups follow that for all
         String first = ClusterSettings.CONSTRAINTS;
         for (Map.Entry<String, String> setting : view.settings().tailMap(first).entrySet()) {
@@ -124,6 +127,35 @@ public final class PlacementConstraints {
                 .allMatch(condition -> condition.allows(node));
     }
 
+    /// The conditions on the nodes that should lead; empty if there are none.
+    public String ofLeaders() {
+        return view.settings().getOrDefault(ClusterSettings.LEADERS, "");
+    }
+
+    /// Whether the node satisfies the conditions on leaders.
+    boolean prefersAsLeader(NodeId id) {
+        if (leaders.isEmpty()) {
+            return true;
+        }
+        NodeInfo node = view.topology().node(id);
+        return node != null && leaders.stream().allMatch(condition -> condition.allows(node));
+    }
+
+    /// Verifies new conditions on leaders.
+    ///
+    /// @throws IllegalArgumentException if they cannot be read, or no node satisfies them
+    public void verifyLeaders(String conditions) {
+        verifySyntax(conditions);
+        List<Condition> wanted = parse(conditions);
+        if (view.topology().nodes().stream()
+                .noneMatch(node -> wanted.stream().allMatch(one -> one.allows(node)))) {
+            List<String> hints = new ArrayList<>(remarks(conditions));
+            hints.addFirst("No node satisfies \"%s\".".formatted(conditions));
+            hints.add("Label nodes first.");
+            throw new IllegalArgumentException(String.join(" ", hints));
+        }
+    }
+
     /// Nodes with a replica of the group although they do not satisfy its conditions.
     public List<NodeId> violatedBy(GroupId group) {
         GroupInfo known = view.routing().group(group);
@@ -138,13 +170,7 @@ public final class PlacementConstraints {
     /// @throws IllegalArgumentException if they cannot be read, or a group would have too few
     ///   nodes; the message gives the cause
     public void verify(@Nullable GroupId group, String conditions) {
-        for (String word : words(conditions)) {
-            if (!CONDITION.matcher(word).matches()) {
-                throw new IllegalArgumentException(
-                        "\"%s\" is not a condition such as zone=a,b or disk!=slow or node!=4."
-                                .formatted(word));
-            }
-        }
+        verifySyntax(conditions);
         if (group != null
                 && (group.equals(GroupId.METADATA) || view.routing().group(group) == null)) {
             throw new IllegalArgumentException("There is no group of data " + group + ".");
@@ -176,6 +202,16 @@ public final class PlacementConstraints {
                 hints.addFirst(cause);
                 hints.add("Label or add nodes first.");
                 throw new IllegalArgumentException(String.join(" ", hints));
+            }
+        }
+    }
+
+    private static void verifySyntax(String conditions) {
+        for (String word : words(conditions)) {
+            if (!CONDITION.matcher(word).matches()) {
+                throw new IllegalArgumentException(
+                        "\"%s\" is not a condition such as zone=a,b or disk!=slow or node!=4."
+                                .formatted(word));
             }
         }
     }

@@ -56,6 +56,8 @@ public record PlacementStep(
         LOAD,
         /// A node becomes or stops being a learner of group 0.
         LISTEN,
+        /// Another member satisfies the conditions on leaders, and the preferred leader does not.
+        PREFERENCE,
     }
 
     public PlacementStep {
@@ -76,7 +78,7 @@ public record PlacementStep(
 
     private String what() {
         return switch (reason) {
-            case LEADER, UNABLE, MAINTENANCE, SLOW, LOAD ->
+            case LEADER, UNABLE, MAINTENANCE, SLOW, LOAD, PREFERENCE ->
                     "%s shall lead instead of %s".formatted(to, from);
             case LISTEN -> "learners change";
             case QUARANTINED, LOST, DRAIN, WITHDRAWN, FILL, TRIM, CONSTRAINT, SPREAD, BALANCE -> {
@@ -106,6 +108,7 @@ public record PlacementStep(
             case MAINTENANCE -> "that node is drained for maintenance";
             case SLOW -> "that node's disk is much slower than others";
             case LOAD -> "the groups led by that node had much more load than others";
+            case PREFERENCE -> "that node does not satisfy the conditions on leaders";
             case LISTEN -> "every node follows the metadata";
         };
     }

@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DecisionLog;
 import dev.quorate.metadata.MetadataEntry;
@@ -16,6 +17,7 @@ import dev.quorate.placement.HotGroup;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -185,6 +187,23 @@ public final class VShards {
         metadata.commit(
                 new MetadataEntry.SetClusterSetting(
                         PlacementConstraints.setting(group), conditions));
+    }
+
+    /// Sets the conditions that nodes should satisfy to lead, for example to keep the leaders in
+    /// one region. Other nodes lead a group only while it has no such replica that can lead.
+    ///
+    /// @param conditions such as `zone=eu`, see [PlacementConstraints]; empty for none
+    /// @throws IllegalArgumentException if they are invalid, or no node satisfies them
+    public void preferLeaders(String conditions) {
+        MetadataView view = metadata.current();
+        if (Upgrade.reachable(view) < ClusterVersion.V5) {
+            throw new IllegalArgumentException(
+                    "Some nodes have an older build, which ignores conditions on leaders. Upgrade"
+                        + " them first.");
+        }
+        new PlacementConstraints(view).verifyLeaders(conditions);
+        metadata.commit(
+                new MetadataEntry.SetClusterSetting(ClusterSettings.LEADERS, conditions.strip()));
     }
 
     /// Starts to merge a group into another one: all its vShards move there, and then it is

@@ -49,7 +49,7 @@ spec:
     metadata:
       labels: {app: quorate}
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90
       # Kubernetes would set variables such as QUORATE_REDIS_PORT, which Quorate refuses as settings
       enableServiceLinks: false
       securityContext:
@@ -125,6 +125,11 @@ spec:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2
             timeoutSeconds: 5
+          # delays a stop while it would cost a group its majority
+          lifecycle:
+            preStop:
+              exec:
+                command: [quorate, safe-to-stop, --wait, 30s, --admin, "127.0.0.1:8081"]
           # the node sizes its heap and caches from the limit
           resources:
             requests: {cpu: "1", memory: 2Gi}

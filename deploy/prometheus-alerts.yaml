@@ -11,9 +11,13 @@ groups:
         for: 1m
         annotations: {summary: "Clients cannot use some vShards: run quorate health"}
       - alert: QuorateReplicasMissing
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped|replica-behind"}) > 0
         for: 5m
         annotations: {summary: "Groups lack replicas: run quorate health"}
+      - alert: QuorateDiskHangs
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"disk-hangs"}) > 0
+        for: 30s
+        annotations: {summary: "A node's disk completes no write: run quorate health"}
       - alert: QuorateOperationStuck
         expr: max by (job, kind, severity) (quorate_problems{kind=~"restore-incomplete|move-stuck"}) > 0
         for: 5m

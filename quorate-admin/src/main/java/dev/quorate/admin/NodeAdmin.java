@@ -35,6 +35,7 @@ import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
+import dev.quorate.node.health.StopVerdict;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -200,6 +201,16 @@ public final class NodeAdmin implements AutoCloseable {
         @Override
         public ProblemsDocument problems() {
             return ProblemsDocument.of(node.health().problems());
+        }
+
+        @Override
+        public AdminRoutes.SafeToStop safeToStop() {
+            StopVerdict verdict = node.health().safeToStop();
+            return new AdminRoutes.SafeToStop(
+                    verdict.isSafe(),
+                    node.view().self().value(),
+                    verdict.cause(),
+                    verdict.mayPass());
         }
 
         @Override

@@ -33,7 +33,7 @@ final class Reports {
 
         ClusterView view = quorate.view();
         NodeStatus status = quorate.status();
-        Readiness readiness = Readiness.of(view, status.lifecycle(), listener.state());
+        Readiness readiness = readiness(quorate, view, status, listener);
         Map<GroupId, NodeStatus.Group> hosted = new HashMap<>();
         status.groups().forEach(group -> hosted.put(group.id(), group));
         return new NodeReport(
@@ -59,15 +59,16 @@ final class Reports {
         NodeStatus status = quorate.status();
         Lifecycle lifecycle = status.lifecycle();
         RestoreState restore = quorate.restore().incomplete();
+        String hung = quorate.health().whyHung();
         return new ClusterInfo(
                 view.cluster().toString(),
                 view.self().value(),
                 status.bootEpoch(),
                 view.epoch(),
                 lifecycle.word(),
-                lifecycle.describe(),
-                lifecycle.alive(),
-                Readiness.of(view, status.lifecycle(), listener.state()).ready(),
+                hung.isEmpty() ? lifecycle.describe() : hung,
+                lifecycle.alive() && hung.isEmpty(),
+                readiness(quorate, view, status, listener).ready(),
                 view.nodes().stream().map(Reports::node).toList(),
                 status.groups().stream().map(Reports::replica).toList(),
                 status.parts().stream()
@@ -91,7 +92,7 @@ final class Reports {
         NodeStatus status = quorate.status();
         return new NodeFigures(
                 BuildVersion.current(),
-                Readiness.of(view, status.lifecycle(), listener.state()).ready(),
+                readiness(quorate, view, status, listener).ready(),
                 status,
                 view,
                 quorate.metadata().view(),
@@ -105,6 +106,13 @@ final class Reports {
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));
+    }
+
+    private static Readiness readiness(
+            Quorate quorate, ClusterView view, NodeStatus status, ClientListener listener) {
+        Readiness own = Readiness.of(view, status.lifecycle(), listener.state());
+        String cause = own.ready() ? quorate.health().whyNotReady() : "";
+        return cause.isEmpty() ? own : new Readiness(false, cause);
     }
 
     private static ClusterInfo.Replica replica(NodeStatus.Group group) {

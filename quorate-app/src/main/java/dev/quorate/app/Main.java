@@ -21,6 +21,7 @@ import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.app.cli.RecoverCommand;
 import dev.quorate.app.cli.RestoreCommand;
+import dev.quorate.app.cli.SafeToStopCommand;
 import dev.quorate.app.cli.SlowLogCommand;
 import dev.quorate.app.cli.StartCommand;
 import dev.quorate.app.cli.StatusCommand;
@@ -87,6 +88,7 @@ public final class Main implements Runnable {
                     InitCommand.class,
                     JoinCommand.class,
                     DrainCommand.class,
+                    SafeToStopCommand.class,
                     LeaveCommand.class,
                     CertCommand.class,
                     TokenCommand.class,

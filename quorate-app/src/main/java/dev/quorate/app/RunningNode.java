@@ -241,10 +241,22 @@ public final class RunningNode implements AutoCloseable {
         return address;
     }
 
-    /// What the systemd notifier observes.
+    /// What the systemd notifier observes. The node is not ready before it has caught up, and it
+    /// does not work while its disk hangs.
     public SystemdNotifier.Watch watch() {
         return new SystemdNotifier.Watch(
-                quorate::lifecycle, () -> quorate.status().counts().turns());
+                () -> {
+                    Lifecycle state = quorate.lifecycle();
+                    String behind =
+                            state instanceof Lifecycle.Ready
+                                    ? quorate.health().whyCatchingUp()
+                                    : "";
+                    return behind.isEmpty() ? state : new Lifecycle.Degraded(behind);
+                },
+                () ->
+                        quorate.health().whyHung().isEmpty()
+                                ? quorate.status().counts().turns()
+                                : -1);
     }
 
     /// A sentence for the log.

@@ -58,6 +58,11 @@ final class Machines implements AutoCloseable {
                         .toList());
     }
 
+    /// Connects the machines, behind firewalls that open these ports.
+    void connect(List<MachineNetwork.OpenPort> ports) throws IOException {
+        network.create(ports);
+    }
+
     /// The blocks of commands on a page of the manual for operators.
     static List<String> commands(String page) throws IOException {
         List<String> blocks = new ArrayList<>();

@@ -29,6 +29,7 @@ class SecuredClusterIT {
                     "quorate backup /backups --continuous", // BackupIT
                     "quorate backup /backups --stop", // BackupIT
                     "quorate groups constrain", // AdminInterfaceTest
+                    "quorate safe-to-stop", // GrayFailuresIT
                     "quorate drain", // AdminInterfaceTest
                     "quorate token create", // the first page has these in full
                     "quorate join",

@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.raft.Raft;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /// The reads of one group on this node: determines which applied state may answer each, and holds a
 /// read back until that state is reached.
@@ -104,6 +105,17 @@ final class GroupReads {
             }
         }
         mayHold = !confirmed.isEmpty() || !waitForTime.isEmpty();
+    }
+
+    /// Removes and returns the reads that wait for entries to be applied here, and that another
+    /// replica may answer.
+    List<Request> takeMovable() {
+        if (confirmed.isEmpty()) {
+            return List.of();
+        }
+        List<Request> movable = confirmed.stream().filter(Request::mayChangeReplica).toList();
+        confirmed.removeIf(Request::mayChangeReplica);
+        return movable;
     }
 
     /// Whether reads have asked for this replica's state lately.

@@ -52,6 +52,8 @@ final class GroupReplica {
 
     private @Nullable String halted;
     private @Nullable String applyStopped;
+    private String fetchFailure = "";
+    private boolean hasCaughtUp;
     // the entry before which the state machine is suspended
     private CheckEntry.@Nullable Replace suspendedAt;
     private boolean gone;
@@ -141,6 +143,27 @@ final class GroupReplica {
     @Nullable NodeId leader() {
         Member leader = raft.leader();
         return leader == null ? null : leader.node();
+    }
+
+    /// See [ReplicaProgress#isCurrent].
+    boolean isCurrent() {
+        return raft.leader() != null
+                && applyStopped == null
+                && !raft.isBehind()
+                && !raft.isStalled();
+    }
+
+    /// See [ReplicaProgress#hasCaughtUp].
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    ReplicaProgress progress(boolean diskHangs) {
+        return new ReplicaProgress(isCurrent(), hasCaughtUp, diskHangs, fetchFailure);
+    }
+
+    void fetchFailed(String cause) {
+        fetchFailure = cause;
     }
 
     long nextDeadlineNanos() {
@@ -247,6 +270,12 @@ final class GroupReplica {
         }
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
+            if (isCurrent()) {
+                hasCaughtUp = true;
+                fetchFailure = "";
+            } else if (!raft.isLeader() && raft.leader() != null) {
+                reads.takeMovable().forEach(requests::retry);
+            }
             boolean isUnused =
                     !id().equals(GroupId.METADATA)
                             && !reads.isInUse()
@@ -470,6 +499,7 @@ final class GroupReplica {
                     turn.emit(new NodeEffect.FetchSnapshot(id(), from.node(), meta));
             case RaftEffect.DropFetched() -> turn.emit(new NodeEffect.DropFetched(id()));
             case RaftEffect.RestoreSnapshot(SnapshotMeta meta) -> {
+                fetchFailure = "";
                 lane.restore();
                 applier.restore(this, meta);
             }

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.raft.Configuration;
+import dev.quorate.raft.DiskState;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.GroupId;
@@ -27,8 +28,40 @@ public record GroupStatus(
         long commitIndex,
         long appliedIndex,
         boolean asleep,
-        @Nullable String trouble) {
-    static GroupStatus of(GroupReplica group) {
+        @Nullable String trouble,
+        ReplicaProgress progress) {
+
+    /// Creates the status of a replica that is not behind.
+    public GroupStatus(
+            GroupId group,
+            RoleName role,
+            long term,
+            @Nullable NodeId leader,
+            Configuration configuration,
+            LogPosition compacted,
+            LogPosition last,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            boolean asleep,
+            @Nullable String trouble) {
+        this(
+                group,
+                role,
+                term,
+                leader,
+                configuration,
+                compacted,
+                last,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                asleep,
+                trouble,
+                ReplicaProgress.CURRENT);
+    }
+
+    static GroupStatus of(GroupReplica group, DiskState disk) {
         Raft raft = group.raft();
         return new GroupStatus(
                 group.id(),
@@ -42,6 +75,7 @@ public record GroupStatus(
                 raft.commitIndex(),
                 raft.appliedIndex(),
                 raft.isAsleep(),
-                group.halted() != null ? group.halted() : group.applyStopped());
+                group.halted() != null ? group.halted() : group.applyStopped(),
+                group.progress(disk == DiskState.HUNG));
     }
 }

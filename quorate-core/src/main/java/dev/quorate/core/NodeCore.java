@@ -202,7 +202,7 @@ public final class NodeCore {
     /// Status of every replica of this node, for display.
     public List<GroupStatus> groups() {
         List<GroupStatus> all = new ArrayList<>(registry.all().size());
-        registry.all().forEach(group -> all.add(GroupStatus.of(group)));
+        registry.all().forEach(group -> all.add(GroupStatus.of(group, registry.diskState())));
         quarantine.describe(view(), all);
         return all;
     }
@@ -543,6 +543,10 @@ public final class NodeCore {
     private void snapshotFailed(NodeInput.SnapshotFailed failure) {
         turn.trace(new Trace.SnapshotFailed(failure.group(), failure.cause()));
         SnapshotMeta meta = failure.meta();
+        GroupReplica group = registry.find(failure.group());
+        if (group != null && meta != null) {
+            group.fetchFailed(failure.cause());
+        }
         registry.step(
                 failure.group(),
                 meta == null

@@ -5,6 +5,7 @@ import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.raft.Configuration;
+import dev.quorate.raft.DiskState;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.raft.RaftEffect;
@@ -38,6 +39,7 @@ final class ReplicaRegistry implements GroupHost {
     private final ClusterController controller;
     private final ReplicaTable replicas = new ReplicaTable();
     private final SleepingGroups sleeping;
+    private final DiskWatch disk;
     private final Set<ReplicaId> tombstones;
     private final Requests requests;
 
@@ -52,6 +54,7 @@ final class ReplicaRegistry implements GroupHost {
     private final ArrayDeque<GroupReplica> waitingForCredit = new ArrayDeque<>();
     private long lastTicket;
     private RaftInput.Clock clock = RaftInput.Clock.UNKNOWN;
+    private DiskState announcedDisk = DiskState.FAST;
     private boolean retiring;
     private boolean mustReconcile;
 
@@ -77,6 +80,7 @@ final class ReplicaRegistry implements GroupHost {
         this.controller = new ClusterController(config, turn);
         this.removedReplicas = new RemovedReplicas(turn);
         this.tombstones = new HashSet<>(gone);
+        this.disk = new DiskWatch(config.timing());
         this.sleeping =
                 new SleepingGroups(
                         config.self(), config.timing(), turn.now(), turn, replicas, this::step);
@@ -180,6 +184,21 @@ final class ReplicaRegistry implements GroupHost {
         return new RaftInput.Room(turn.admission().isShort(group));
     }
 
+    DiskState diskState() {
+        return announcedDisk;
+    }
+
+    private void announceDisk() {
+        if (disk.state() == announcedDisk) {
+            return;
+        }
+        if (disk.state().isStalled() != announcedDisk.isStalled()) {
+            turn.trace(new Trace.DiskStalled(disk.state().isStalled()));
+        }
+        announcedDisk = disk.state();
+        replicas.all().forEach(group -> step(group, new RaftInput.Disk(announcedDisk)));
+    }
+
     /// The clock estimate has changed.
     void clock(RaftInput.Clock known) {
         clock = known;
@@ -200,10 +219,12 @@ final class ReplicaRegistry implements GroupHost {
     long nextDeadlineNanos() {
         long support = sleeping.nextDeadlineNanos();
         long own = quarantine.nextDeadlineNanos();
-        return replicas.earlierNanos(support - own < 0 ? support : own);
+        return replicas.earlierNanos(disk.earlierNanos(support - own < 0 ? support : own));
     }
 
     void wakeup() {
+        disk.wakeup(turn.now().nanos());
+        announceDisk();
         reconciler.reportLost();
         sleeping.wakeup(metadata.view());
         for (int left = replicas.all().size(); left > 0; left--) {
@@ -337,7 +358,7 @@ final class ReplicaRegistry implements GroupHost {
         while (!toCreate.isEmpty() && turn.credits().takeJournal()) {
             ReplicaRecord replica = toCreate.removeFirst();
             long ticket = ++lastTicket;
-            inFlight.add(new InFlight.Creation(ticket, replica));
+            begin(new InFlight.Creation(ticket, replica));
             turn.emit(new NodeEffect.Create(ticket, replica));
         }
     }
@@ -348,7 +369,7 @@ final class ReplicaRegistry implements GroupHost {
             group.copyIfDisputed(new CheckTable(metadata.view()));
             long ticket = ++lastTicket;
             remove(group);
-            inFlight.add(new InFlight.End(ticket, group.id()));
+            begin(new InFlight.End(ticket, group.id()));
             turn.emit(new NodeEffect.Destroy(ticket, group.id(), group.record().self()));
             turn.trace(new Trace.ReplicaDestroyed(group.id(), group.record().self()));
         }
@@ -435,6 +456,7 @@ final class ReplicaRegistry implements GroupHost {
         toOpen.add(
                 new NodeEffect.Open(replica.group(), log.compacted(), log.compactedStampMicros()));
         group.step(clock);
+        group.step(new RaftInput.Disk(announcedDisk));
         group.step(room(group.id()));
         if (retiring) {
             group.step(new RaftInput.Retire());
@@ -444,6 +466,11 @@ final class ReplicaRegistry implements GroupHost {
     }
 
     // ---- writes --------------------------------------------------------------------------------
+
+    private void begin(InFlight write) {
+        inFlight.add(write);
+        disk.writing(turn.now().nanos());
+    }
 
     /// Everything up to `ticket` is on stable storage.
     void persisted(long ticket) {
@@ -470,13 +497,15 @@ final class ReplicaRegistry implements GroupHost {
                 }
             }
         }
+        disk.completed(turn.now().nanos(), !inFlight.isEmpty());
+        announceDisk();
         touchWaiting();
     }
 
     @Override
     public void write(GroupReplica group, RaftEffect.ForLog change) {
         long ticket = ++lastTicket;
-        inFlight.add(new InFlight.Write(ticket, group, change.ticket()));
+        begin(new InFlight.Write(ticket, group, change.ticket()));
         turn.emit(new NodeEffect.WriteLog(ticket, group.id(), change));
     }
 

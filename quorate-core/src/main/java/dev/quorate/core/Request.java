@@ -350,6 +350,11 @@ final class Request {
         return query == null ? null : query.replica();
     }
 
+    /// Whether a read may go to the leader in place of the replica that it was sent to.
+    boolean mayChangeReplica() {
+        return reach() != Reach.HERE && RecordedQuery.in(payload()) == null;
+    }
+
     /// Why no leader could take it.
     ///
     /// @param here this node's replica of the group; null if there is none

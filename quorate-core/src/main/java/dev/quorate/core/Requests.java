@@ -7,6 +7,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
+import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.transaction.LockStatusQuery;
 import dev.quorate.types.Bytes;
@@ -161,6 +162,8 @@ final class Requests {
             forward(request, addressee);
         } else if (group == null) {
             routeElsewhere(request);
+        } else if (prefersLeader(request, group)) {
+            redirect(request, group.leader());
         } else if (!group.serves(request.kind())) {
             refuse(request, Code.STOPPING, Retry.LATER, null, group.whyStopped());
         } else if (request.kind() == Kind.READ && group.reads().answersAtOnce(request)) {
@@ -174,6 +177,19 @@ final class Requests {
         } else {
             redirect(request, group.leader());
         }
+    }
+
+    /// Whether a read goes to the leader whatever its level, because this follower's state machine
+    /// cannot answer, or has not caught up since it was opened.
+    private static boolean prefersLeader(Request request, GroupReplica group) {
+        Raft raft = group.raft();
+        return request.kind() == Kind.READ
+                && !raft.isLeader()
+                && group.leader() != null
+                && (!group.serves(Kind.READ)
+                        || raft.isApplyStalled()
+                        || (!group.hasCaughtUp() && raft.isBehind()))
+                && request.mayChangeReplica();
     }
 
     private void routeHere(Request request, GroupReplica group) {
@@ -232,7 +248,8 @@ final class Requests {
     /// Snapshot reads go to the leader: only it can advance log time.
     private static boolean mayReadHere(Request request, GroupReplica group) {
         return request.kind() == Kind.READ
-                && request.reach() == Reach.HERE
+                && (request.reach() == Reach.HERE
+                        || (request.reach() == Reach.NEAREST && group.isCurrent()))
                 && group.leader() != null
                 && !(request.level() instanceof ReadLevel.Snapshot);
     }

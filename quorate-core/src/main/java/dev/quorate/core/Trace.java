@@ -55,6 +55,9 @@ public sealed interface Trace {
     /// @param correctionMicros correction added for log time; 0 if the clock agrees again
     record ClockOff(long correctionMicros) implements Trace {}
 
+    /// The journal's disk has stopped completing writes, or completes them again.
+    record DiskStalled(boolean isStalled) implements Trace {}
+
     /// A peer reports that this node no longer belongs to the cluster.
     record NodeTurnedAway(NodeId by, String why) implements Trace {}
 

@@ -52,6 +52,7 @@ final class FollowerProtocol {
             return;
         }
         Follower follower = replica.follow(now, from, out);
+        follower.leaderCommit(request.commitIndex());
         if (replica.installing()) {
             return; // the snapshot will replace the log, so its current end is irrelevant
         }
@@ -198,6 +199,11 @@ final class FollowerProtocol {
         // at most up to the verified index: a heartbeat may overtake the append that truncates (R2)
         replica.commitTo(Math.min(beat.commitIndex(), follower.verifiedIndex()));
         follower.due(beat.commitIndex());
+        follower.leaderCommit(beat.commitIndex());
+        replica.sampleApply(now);
+        if (follower.unansweredNanos(now.nanos()) >= replica.electionTimer().electionNanos()) {
+            follower.failReads(out); // the request or its reply was lost
+        }
         replica.compactableTo(beat.compactableIndex());
         replica.compact(out);
         if (replica.commitIndex() < beat.commitIndex()
@@ -207,7 +213,9 @@ final class FollowerProtocol {
         }
         persistence.sendAfterSync(from, new HeartbeatReply(replica.term(), beat.round()));
         long snapshotFrom = installer.snapshotNeededFrom(now);
-        if (snapshotFrom > 0 || replica.lacksRoom()) {
+        if (snapshotFrom > 0
+                || replica.lacksRoom()
+                || (replica.stalls().isSlow() && !replica.installing())) {
             boolean takesEntries = !replica.installing();
             persistence.sendAfterSync(
                     from,
@@ -225,6 +233,14 @@ final class FollowerProtocol {
                 leader,
                 new AppendRejected(
                         replica.term(), last.index() + 1, last.term(), last.index(), round));
+    }
+
+    /// See [Raft#isBehind].
+    boolean isBehind(Follower follower) {
+        return follower.needsSnapshot()
+                || (follower.nothingVerified() && replica.commitIndex() < follower.leaderCommit())
+                || follower.leaderCommit() - replica.applier().appliedIndex()
+                        > PreferredLeader.LAG_MAX;
     }
 
     /// Whether the entries that could be applied are few, and no heartbeat has committed them.

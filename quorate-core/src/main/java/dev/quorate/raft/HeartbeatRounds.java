@@ -274,6 +274,27 @@ final class HeartbeatRounds {
                 : follower;
     }
 
+    /// The follower that takes over from a stalled leader; null if the others would do no better.
+    /// The hand-over needs no write of this node.
+    private @Nullable Progress successorOfStalled(Moment now, Leader leader) {
+        Progress best = fittest(now, leader);
+        if (best == null
+                || !isWorking(now, best)
+                || !leader.isQuorumWithoutLeader(one -> isWorking(now, one))) {
+            return null;
+        }
+        boolean isAhead =
+                replica.stalls().isDiskStalled()
+                        ? best.matchIndex() > replica.persistence().durableIndex()
+                        : best.matchIndex() >= replica.commitIndex();
+        return isAhead ? best : null;
+    }
+
+    private boolean isWorking(Moment now, Progress follower) {
+        return follower.isFit(now.nanos())
+                && follower.answersWithin(replica.electionTimer().electionNanos(), now.nanos());
+    }
+
     private void handOver(Moment now, Leader leader, long interval, Effects out) {
         Handover handover = leader.handover();
         if (handover != null) {
@@ -283,6 +304,11 @@ final class HeartbeatRounds {
                 out.emit(new RaftEffect.TransferEnded(handover.follower().id()));
                 replica.announceRole(); // requests that waited for the hand-over continue here
             }
+            return;
+        }
+        Progress rescuer = replica.stalls().isStalled() ? successorOfStalled(now, leader) : null;
+        if (rescuer != null) {
+            begin(now, leader, rescuer);
             return;
         }
         if (replica.commitIndex() < leader.firstIndex()) {

@@ -232,6 +232,13 @@ final class LeaderProtocol {
     /// removal.
     void beat(Moment now, Leader leader, Effects out) {
         membership.dismiss(now, leader);
+        replica.sampleApply(now);
+        if (replica.stalls().isDiskStalled()
+                && leader.handover() == null
+                && replica.persistence().durableIndex() == log.lastIndex()) {
+            // an idle group has no entry with which a successor could show that its disk works
+            append(now, Entry.Kind.NOOP, Bytes.EMPTY);
+        }
         heartbeats.beat(now, leader, out);
     }
 

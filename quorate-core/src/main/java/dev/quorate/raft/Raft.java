@@ -177,6 +177,23 @@ public final class Raft {
         return !replica.installing();
     }
 
+    /// Whether the disk or the state machine makes no progress.
+    public boolean isStalled() {
+        return replica.stalls().isStalled();
+    }
+
+    /// Whether the state machine has been working on one batch for seconds.
+    public boolean isApplyStalled() {
+        return replica.stalls().isApplyStalled();
+    }
+
+    /// Whether this follower is known to be far behind its leader, or to need a snapshot.
+    public boolean isBehind() {
+        return replica.installing()
+                || (replica.role() instanceof Follower follower
+                        && followerProtocol.isBehind(follower));
+    }
+
     /// Whether this replica has been the leader since `sinceTerm` began, and may answer reads
     /// without a confirmation round. Must be checked again after the data was read (rule R11).
     public boolean holdsLease(Moment now, long sinceTerm) {
@@ -290,12 +307,13 @@ public final class Raft {
             case RaftInput.Read(long requestId, boolean lease) -> read(now, requestId, lease, out);
             case RaftInput.Persisted(long ticket) -> persisted(now, ticket, out);
             case RaftInput.Opened(long durableApplied) -> opened(now, durableApplied, out);
-            case RaftInput.Applied(long index) -> replica.applier().applied(index);
+            case RaftInput.Applied(long index) -> applied(index);
             case RaftInput.DurablyApplied(long index) -> replica.durablyApplied(index, out);
             case RaftInput.Closed() -> replica.applier().closed();
             case RaftInput.ApplyStopped() -> installer.applyStopped(now);
             case RaftInput.ApplyResumed() -> replica.applyFailed(false);
             case RaftInput.Room(boolean isShort) -> replica.lacksRoom(isShort);
+            case RaftInput.Disk(DiskState state) -> replica.stalls().disk(state);
             case RaftInput.LogRead(ReplicaId peer, List<Entry> entries) ->
                     logRead(now, peer, entries, credits, out);
             case RaftInput.SnapshotTaken taken -> {
@@ -459,6 +477,11 @@ public final class Raft {
         installer.persisted(now, out);
         replica.persistence().release(replica.term(), out);
         elections.persisted(now);
+    }
+
+    private void applied(long index) {
+        replica.applier().applied(index);
+        replica.stalls().applied();
     }
 
     private void opened(Moment now, long durableApplied, Effects out) {

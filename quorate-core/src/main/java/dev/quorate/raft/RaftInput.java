@@ -91,6 +91,9 @@ public sealed interface RaftInput {
     /// Whether this node has too little disk space to lead (rule R8).
     record Room(boolean isShort) implements RaftInput {}
 
+    /// The state of the journal's disk has changed.
+    record Disk(DiskState state) implements RaftInput {}
+
     /// Completes [RaftEffect.ReadLog]: consecutive entries from the requested index on; none if
     /// that was compacted.
     record LogRead(ReplicaId peer, List<Entry> entries) implements RaftInput {}

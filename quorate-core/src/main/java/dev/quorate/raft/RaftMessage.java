@@ -81,7 +81,7 @@ public sealed interface RaftMessage {
     record HeartbeatReply(long term, long round) implements RaftMessage {}
 
     /// Reports an impairment of a follower; sent with each answer to a [Heartbeat] while the
-    /// impairment lasts.
+    /// impairment lasts. If no component names it, the follower's disk or state machine is slow.
     ///
     /// @param snapshotFrom least index at which a snapshot must end to repair the stopped state
     ///   machine; `0` if none is needed

@@ -17,6 +17,7 @@ final class Replica {
     private final Persistence persistence;
     private final EntryApplier applier;
     private final ElectionTimer electionTimer;
+    private final Stalls stalls;
 
     private long term;
     private @Nullable ReplicaId votedFor;
@@ -52,6 +53,7 @@ final class Replica {
         this.preferred = config.preferred();
         this.role = new Follower(null, commitIndex);
         this.electionTimer = new ElectionTimer(config.timing(), random);
+        this.stalls = new Stalls(electionTimer.electionNanos());
         electionTimer.boot(now.nanos(), isPreferred(), promisedNanos);
         SnapshotMeta begun = restored.installing();
         if (begun != null && begun.position().term() > term) {
@@ -104,6 +106,16 @@ final class Replica {
 
     ElectionTimer electionTimer() {
         return electionTimer;
+    }
+
+    Stalls stalls() {
+        return stalls;
+    }
+
+    /// Checks whether the state machine makes progress. Called at every heartbeat.
+    void sampleApply(Moment now) {
+        boolean isApplying = applier.isOpen() && !applier.isIdle() && !applyFailed;
+        stalls.beat(now.nanos(), isApplying, applier.appliedIndex());
     }
 
     long term() {

@@ -7,6 +7,7 @@ import dev.quorate.types.ReplicaId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The role of a replica in the current term, with the state that only this role needs.
@@ -29,6 +30,10 @@ sealed interface Role {
         private long ackRound;
         private long ackedIndex;
         private long dueIndex;
+        private long leaderCommit;
+        private boolean needsSnapshot;
+        private @Nullable Long oldestRead;
+        private long oldestReadNanos;
 
         /// @param verifiedIndex index up to which the log matches the leader's
         Follower(@Nullable Member leader, long verifiedIndex) {
@@ -52,6 +57,7 @@ sealed interface Role {
             ackRound = Math.max(ackRound, round);
             ackOwed = true;
             nothingVerified = false;
+            needsSnapshot = false;
         }
 
         /// Entries up to this index are applied without waiting for further ones.
@@ -61,6 +67,25 @@ sealed interface Role {
 
         void due(long index) {
             dueIndex = Math.max(dueIndex, index);
+        }
+
+        /// The highest commit index that the leader has sent.
+        long leaderCommit() {
+            return leaderCommit;
+        }
+
+        void leaderCommit(long index) {
+            leaderCommit = Math.max(leaderCommit, index);
+        }
+
+        /// Whether the leader's last offer was of a snapshot that this replica lacks, and no append
+        /// has matched since.
+        boolean needsSnapshot() {
+            return needsSnapshot;
+        }
+
+        void needsSnapshot(boolean isNeeded) {
+            needsSnapshot = isNeeded;
         }
 
         /// Whether no append of this leader has matched yet.
@@ -101,12 +126,23 @@ sealed interface Role {
             return reads.remove(requestId);
         }
 
+        /// For how long the same read has been the oldest one without an answer. Called at every
+        /// heartbeat.
+        long unansweredNanos(long nowNanos) {
+            Long oldest = reads.peekFirst();
+            if (oldest == null || !oldest.equals(oldestRead)) {
+                oldestRead = oldest;
+                oldestReadNanos = nowNanos;
+            }
+            return nowNanos - oldestReadNanos;
+        }
+
         /// Whether it owes its leader no acknowledgement, and waits for no answer.
         boolean isQuiet() {
             return !ackOwed && reads.isEmpty();
         }
 
-        /// Rejects all reads, because the asked leader is no longer this replica's leader.
+        /// Rejects all reads, so that they are routed again.
         void failReads(Effects out) {
             for (long request : reads) {
                 out.emit(
@@ -114,6 +150,7 @@ sealed interface Role {
                                 request, RaftEffect.Reason.NOT_LEADER, /* leader= */ null));
             }
             reads.clear();
+            oldestRead = null;
         }
 
         @Override
@@ -265,6 +302,11 @@ sealed interface Role {
         /// The last index that a quorum has durably.
         long quorumIndex(long ownDurable) {
             return quorum.agreed(Progress::matchIndex, ownDurable);
+        }
+
+        /// Whether followers that pass the test are a quorum without this leader.
+        boolean isQuorumWithoutLeader(Predicate<Progress> test) {
+            return quorum.agreed(follower -> test.test(follower) ? 1 : 0, 0) == 1;
         }
 
         /// The latest round that a quorum has answered.

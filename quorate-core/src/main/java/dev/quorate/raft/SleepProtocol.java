@@ -90,6 +90,7 @@ final class SleepProtocol {
     private boolean mayLeadAsleep() {
         return replica.isPreferred()
                 && !replica.shouldNotLead()
+                && !replica.stalls().isStalled()
                 && !replica.lacksRoom()
                 && !replica.clockIsOff(replica.config().self().node());
     }

@@ -71,6 +71,7 @@ final class SnapshotInstaller {
         }
         // entries committed here are in every leader's log, which may begin before them
         follower.verified(replica.commitIndex(), offer.round());
+        follower.needsSnapshot(isMissing(offered));
         boolean wanted =
                 replica.applyFailed()
                         ? repairs(offered) && !isBackingOff(now)

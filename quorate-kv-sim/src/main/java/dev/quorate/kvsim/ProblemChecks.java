@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.health.HealthMonitor;
@@ -19,7 +20,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs the health monitors of the nodes, and compares their lists with what clients experience.
 final class ProblemChecks {
@@ -170,30 +173,33 @@ final class ProblemChecks {
         return kinds;
     }
 
-    private Map<NodeId, List<Problem>> lists() {
-        Map<NodeId, List<Problem>> lists = new TreeMap<>();
+    Map<NodeId, List<Problem>> lists() {
+        return ask(monitor -> monitor.problems().problems());
+    }
+
+    /// Asks the monitor of each running node; the question may block.
+    <T> Map<NodeId, T> ask(Function<HealthMonitor, T> question) {
+        Map<NodeId, T> answers = new TreeMap<>();
         List<HealthMonitor> started = store.nodes().stream().map(this::monitorOf).toList();
         List<StoreProcess> processes = store.nodes().stream().map(store::process).toList();
         for (int i = 0; i < processes.size(); i++) {
             StoreProcess process = processes.get(i);
             HealthMonitor monitor = started.get(i);
             process.after(
-                    0,
-                    () ->
-                            process.spawn(
-                                    () -> lists.put(process.id, monitor.problems().problems())));
+                    0, () -> process.spawn(() -> answers.put(process.id, question.apply(monitor))));
         }
         cluster.await(
-                "the lists of problems",
+                "the answers of the health monitors",
                 ClusterRest.LIMIT,
                 () ->
-                        processes.stream().allMatch(one -> !one.isUp() || lists.containsKey(one.id))
+                        processes.stream()
+                                        .allMatch(one -> !one.isUp() || answers.containsKey(one.id))
                                 ? ""
-                                : "only " + lists.keySet() + " have one");
-        return lists;
+                                : "only " + answers.keySet() + " have one");
+        return answers;
     }
 
-    private HealthMonitor monitorOf(NodeId node) {
+    HealthMonitor monitorOf(NodeId node) {
         return monitors.computeIfAbsent(
                 store.process(node),
                 process -> process.node.startHealth(metadata -> sample(node, metadata)));
@@ -208,8 +214,11 @@ final class ProblemChecks {
                         .map(NodeInfo::id)
                         .filter(other -> !other.equals(node) && !cluster.hasLink(node, other))
                         .toList(),
-                metadata.routing().groups().stream()
-                        .flatMap(group -> cluster.status(node, group.id()).stream())
+                Stream.concat(
+                                Stream.of(GroupId.METADATA),
+                                metadata.routing().groups().stream().map(GroupInfo::id))
+                        .distinct()
+                        .flatMap(group -> cluster.status(node, group).stream())
                         .map(HealthReport.Replica::of)
                         .toList(),
                 List.of(),

@@ -31,7 +31,8 @@ public final class StoreSimMain {
                         ServiceScenario.values(),
                         TransactionScenario.values(),
                         BankScenario.values(),
-                        QueryScenario.values())
+                        QueryScenario.values(),
+                        GrayScenario.values())
                 .flatMap(Stream::of)
                 .toList();
     }

@@ -132,7 +132,7 @@ public interface Shards {
     /// node's replica answers alone if it has that state.
     default CompletableFuture<byte[]> readAtLeast(byte[] key, byte[] query, Receipt receipt) {
         long notBeforeMicros = receipt.stampMicrosOf(VShardSet.of(List.of(KeySlot.vshardOf(key))));
-        return readFrom(key, query, ReadLevel.LOCAL, Reach.HERE)
+        return readFrom(key, query, ReadLevel.LOCAL, Reach.NEAREST)
                 .thenCompose(local ->
                         local.stampMicros() >= notBeforeMicros
                                 ? CompletableFuture.completedFuture(local.result().toByteArray())

@@ -68,7 +68,7 @@ public final class Watch implements AutoCloseable {
 
         /// Where such a request may go.
         public Reach reach() {
-            return this == ANY ? Reach.HERE : Reach.FORWARD;
+            return this == ANY ? Reach.NEAREST : Reach.FORWARD;
         }
     }
 

@@ -258,6 +258,39 @@ public enum Scenario {
             draw.played = simulation;
             return simulation.cancelMoves(draw.random.nextInt(8));
         }
+    },
+    /// Disks and engines that hang or crawl, on a minority or on all nodes.
+    HUNG_DISK {
+        @Override
+        Simulation play(Draw draw) {
+            int nodes = draw.random.pick(List.of(3, 3, 5));
+            SimConfig config =
+                    SimConfig.ordinary(nodes, 1 + draw.random.nextInt(3))
+                            .withReplicas(draw.random.pick(List.of(3, nodes)));
+            SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
+            return new HungDiskRun(simulation(draw, reduced), reduced, draw.random).play();
+        }
+    },
+    /// A replica that cannot fetch its snapshot, and then restores it slowly.
+    LAGGING_REPLICA {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config =
+                    SimConfig.ordinary(3, 1 + draw.random.nextInt(2)).withFrequentSnapshots(4);
+            SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
+            return new LaggingReplicaRun(simulation(draw, reduced), reduced, draw.random).play();
+        }
+    },
+    /// Five nodes in three regions, of which one is lost.
+    REGIONS {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config =
+                    SimConfig.ordinary(5, 1 + draw.random.nextInt(3))
+                            .withReplicas(draw.random.pick(List.of(3, 5)));
+            SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
+            return new RegionsRun(simulation(draw, reduced), reduced, draw.random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

@@ -47,7 +47,7 @@ public final class Simulation {
     final SimNetwork network;
     final Invariants invariants;
     private final List<SimNode> nodes = new ArrayList<>();
-    private final RequestClient requests;
+    final RequestClient requests;
     private final SimWorkload workload;
     private final FaultInjector injector;
     final Operator operator;
@@ -331,6 +331,25 @@ public final class Simulation {
     /// Makes a node's disk slow.
     public Simulation slowDisk(NodeId id, Duration span) {
         node(id).faults().slowDisk(span.toNanos());
+        return this;
+    }
+
+    /// Makes every fsync of a node take at least `each` for a while. If both are equal, the disk
+    /// hangs.
+    public Simulation delayForces(NodeId id, Duration each, Duration span) {
+        node(id).faults().delayForces(each.toNanos(), span.toNanos());
+        return this;
+    }
+
+    /// Blocks all state machines of a node for a while, as a flush of their engine that hangs.
+    public Simulation hangEngine(NodeId id, Duration span) {
+        node(id).faults().hangEngine(span.toNanos());
+        return this;
+    }
+
+    /// Blocks the port on which a node fetches snapshots, until [#heal].
+    public Simulation blockSnapshots(NodeId id) {
+        node(id).faults().blockSnapshots();
         return this;
     }
 

@@ -55,6 +55,15 @@ public final class AdminApi {
                             AdminRoutes.Live.class,
                             "Whether the process works: 200, or 503 if it must be restarted")
                     .with(Trait.OPEN, Trait.PROBE);
+    public static final AdminRoute<NoFields, AdminRoutes.SafeToStop> SAFE_TO_STOP =
+            get(
+                            "/health/safe-to-stop",
+                            VIEWER,
+                            AdminRoutes.SafeToStop.class,
+                            "Whether every group keeps a majority if the node stops now: 200, or"
+                                + " 503 with the cause")
+                    .with(Trait.OPEN, Trait.PROBE);
+
     public static final AdminRoute<NoFields, String> METRICS =
             get("/metrics", VIEWER, String.class, "Metrics in the text format of Prometheus")
                     .with(Trait.OPEN);
@@ -245,6 +254,14 @@ public final class AdminApi {
                             GroupConditions.class,
                             Done.class,
                             "Chooses the nodes of groups by their labels")
+                    .with(Trait.NEEDS_BODY);
+    public static final AdminRoute<AdminRequests.LeaderConditions, Done> PREFER_LEADERS =
+            post(
+                            "/v1/placement/leaders",
+                            OPERATOR,
+                            AdminRequests.LeaderConditions.class,
+                            Done.class,
+                            "Chooses the nodes that lead by their labels")
                     .with(Trait.NEEDS_BODY);
     public static final AdminRoute<RebalanceMode, Done> REBALANCE_MODE =
             post(

@@ -98,6 +98,19 @@ public final class AdminClient implements AutoCloseable {
         return answer(request(endpoint, route, new NoFields()).build(), endpoint);
     }
 
+    /// Asks whether a node can stop now.
+    ///
+    /// @throws IOException if the node refuses or does not reply; the message gives the reason
+    public AdminRoutes.SafeToStop safeToStop(AdminEndpoint endpoint) throws IOException {
+        var route = AdminApi.SAFE_TO_STOP;
+        HttpResponse<String> response =
+                http.send(endpoint, request(endpoint, route, new NoFields()).build());
+        if (!ReportJson.MAPPER.readTree(response.body()).has("safe")) {
+            throw refused(response);
+        }
+        return ReportJson.read(response.body(), route.reply());
+    }
+
     /// Requests the transfer of a group's leadership.
     ///
     /// @param endpoint any node; before cluster version 4, the leader

@@ -87,6 +87,19 @@ public final class AdminRequests {
         }
     }
 
+    /// Body of [AdminApi#PREFER_LEADERS].
+    public record LeaderConditions(
+            @Doc(value = "such as zone=eu; empty for none", required = true)
+                    @Nullable String conditions) {
+        String text() throws IOException {
+            if (conditions == null) {
+                throw new IOException(
+                        "\"conditions\" is missing; an empty text removes the preference.");
+            }
+            return conditions;
+        }
+    }
+
     /// Body of [AdminApi#CONSTRAIN].
     public record GroupConditions(
             @Doc("missing for all groups") @JsonDeserialize(using = IdFields.GroupField.class)

@@ -51,6 +51,15 @@ public record AdminRoutes(
         /// The problems of the whole cluster.
         ProblemsDocument problems();
 
+        /// Whether the node can stop now. Asks the other nodes.
+        default SafeToStop safeToStop() {
+            return new SafeToStop(
+                    false,
+                    report().nodeId(),
+                    "this node does not know the state of the others",
+                    false);
+        }
+
         /// The placement of the vShards.
         VShardsDocument vshards();
 
@@ -101,6 +110,7 @@ public record AdminRoutes(
         AdminApi.HEALTH.handle(rules, (_, response) -> ready(views, response));
         AdminApi.READY.handle(rules, (_, response) -> ready(views, response));
         AdminApi.LIVE.handle(rules, (_, response) -> live(views, response));
+        AdminApi.SAFE_TO_STOP.handle(rules, (_, response) -> safeToStop(views, response));
     }
 
     private static void transfer(
@@ -162,6 +172,13 @@ public record AdminRoutes(
                 ReportJson.write(new Ready(report.ready(), report.lifecycle(), reason(report))));
     }
 
+    private static void safeToStop(Views views, ServerResponse response) {
+        SafeToStop verdict = views.safeToStop();
+        HttpResponseStatus status =
+                verdict.safe() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+        send(response, status, ReportJson.write(verdict));
+    }
+
     private static void metrics(Views views, ServerResponse response) {
         response.header("Content-Type", METRICS_TYPE).send(views.metrics());
     }
@@ -180,4 +197,10 @@ public record AdminRoutes(
 
     /// The document at `/health/ready`.
     public record Ready(boolean ready, String lifecycle, String cause) {}
+
+    /// The document at `/health/safe-to-stop`.
+    ///
+    /// @param cause why it is not safe; otherwise empty
+    /// @param mayPass whether waiting can help
+    public record SafeToStop(boolean safe, long node, String cause, boolean mayPass) {}
 }

@@ -15,7 +15,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The groups of data and the moves of vShards between them: the document at `/v1/groups`.
-public record GroupsDocument(List<Group> groups, List<Move> moves) {
+///
+/// @param preferredLeaders conditions on the nodes that should lead; null for none
+public record GroupsDocument(
+        List<Group> groups, List<Move> moves, @Nullable String preferredLeaders) {
+    /// Creates a document without conditions on leaders.
+    public GroupsDocument(List<Group> groups, List<Move> moves) {
+        this(groups, moves, null);
+    }
+
     /// One group.
     ///
     /// @param vshards number of vShards that it owns
@@ -87,7 +95,8 @@ public record GroupsDocument(List<Group> groups, List<Move> moves) {
                                         one.constraints(),
                                         one.misplaced()))
                         .toList(),
-                moves);
+                moves,
+                preferredLeaders);
     }
 
     static GroupsDocument of(Quorate node) {
@@ -114,7 +123,8 @@ public record GroupsDocument(List<Group> groups, List<Move> moves) {
                                         move.from().value(),
                                         move.to().value(),
                                         move.cancelling()))
-                        .toList());
+                        .toList(),
+                constraints.ofLeaders().isEmpty() ? null : constraints.ofLeaders());
     }
 
     private static Map<GroupId, Load> loads(Quorate node) {

@@ -38,6 +38,7 @@ public final class PlacementService implements HttpService {
         AdminApi.WHAT_IF.handle(rules, this::forecast);
         AdminApi.PLAN_APPLY.serve(rules, (_, body) -> apply(body));
         AdminApi.CONSTRAIN.serve(rules, (_, body) -> constrain(body));
+        AdminApi.PREFER_LEADERS.serve(rules, (_, body) -> preferLeaders(body.text()));
         AdminApi.REBALANCE_MODE.serve(rules, (_, body) -> change(body.automatic()));
     }
 
@@ -72,6 +73,15 @@ public final class PlacementService implements HttpService {
         List<String> sentences = new ArrayList<>(node.vshards().constraints().remarks(conditions));
         sentences.addFirst("The replicas of %s go to nodes with %s.".formatted(whose, conditions));
         return new Done(String.join(" ", sentences));
+    }
+
+    private Done preferLeaders(String conditions) {
+        node.vshards().preferLeaders(conditions);
+        return new Done(
+                conditions.isBlank()
+                        ? "Leaders are spread over all nodes."
+                        : "Groups are led by nodes with %s, where they have a replica on one."
+                                .formatted(conditions));
     }
 
     private void forecast(ServerRequest request, ServerResponse response) {

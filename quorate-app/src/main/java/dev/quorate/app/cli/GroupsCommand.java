@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
             GroupsCommand.Move.class,
             GroupsCommand.Abort.class,
             ConstrainCommand.class,
+            PreferLeadersCommand.class,
         })
 public final class GroupsCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();
@@ -120,6 +121,9 @@ public final class GroupsCommand implements Callable<Integer> {
         }
         constrained.forEach((conditions, groups) ->
                 table.append("Constraints of groups %s: %s%n".formatted(groups, conditions)));
+        if (document.preferredLeaders() != null) {
+            table.append("Preferred leaders: %s%n".formatted(document.preferredLeaders()));
+        }
         return table.toString();
     }
 

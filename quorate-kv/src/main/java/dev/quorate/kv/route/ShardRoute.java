@@ -375,7 +375,7 @@ public final class ShardRoute {
         VShardId vshard = KeySlot.vshardOfSlot(slot);
         ClusterView view = cluster.view();
         if (allowReplica && replicates(view, vshard)) {
-            return ask(slot, query, readOnly, Reach.HERE, time);
+            return ask(slot, query, readOnly, Reach.NEAREST, time);
         }
         if (allowReplica && isReplica) {
             // a replica of one master may lack some of its groups

@@ -2,6 +2,7 @@ package dev.quorate.node.health;
 
 import dev.quorate.check.CheckTable;
 import dev.quorate.check.Mismatch;
+import dev.quorate.core.ReplicaProgress;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.VShardMoves;
@@ -27,6 +28,7 @@ final class GroupProblems {
 
     private static final long STALL_MILLIS = 10_000;
     private static final long MOVE_MILLIS = 600_000;
+    private static final String REPAIR_STUCK = "Solve the other problems of the missing nodes.";
 
     private final Evidence evidence;
     private final MetadataView metadata;
@@ -72,8 +74,27 @@ final class GroupProblems {
                                 .begunAt(evidence.since(Symptoms.Kind.MISMATCH, id.value())));
             }
         }
+        if (evidence.metadata().routing().groups().isEmpty()) {
+            // the reason for which this node has no metadata may be in its replica of group 0
+            rules.judgeReplicas(
+                    GroupId.METADATA,
+                    rules.hosted.getOrDefault(GroupId.METADATA, List.of()),
+                    /* hasQuorum= */ false);
+        }
+        evidence.reports().stream()
+                .filter(HealthReport::diskHangs)
+                .forEach(report -> all.add(hungDisk(report.id())));
         rules.groups.forEach((finding, ids) -> all.add(rules.problem(finding, ids)));
         return all;
+    }
+
+    private static Problem hungDisk(NodeId node) {
+        return Kind.DISK_HANGS.critical(
+                node,
+                "The disk of node %d hangs: no fsync of its journal has returned for seconds."
+                        .formatted(node.value()),
+                "See the kernel's log on that machine, and repair or replace the disk. The node's"
+                    + " groups go on where the other replicas are a majority.");
     }
 
     /// Number of voters that a group should have. A cluster that never had enough nodes for its
@@ -97,7 +118,10 @@ final class GroupProblems {
                         .orElse(group.voters().stream().map(Member::node).toList());
         List<NodeId> missing =
                 voters.stream()
-                        .filter(node -> evidence.isDown(node) || hasStopped(replicas, node))
+                        .filter(node ->
+                                evidence.isDown(node)
+                                        || hasStopped(replicas, node)
+                                        || isStuck(replicas, node))
                         .sorted()
                         .toList();
         int running = voters.size() - missing.size();
@@ -124,8 +148,10 @@ final class GroupProblems {
                             true,
                             "only %d of %d replicas run, too few to go on; missing: %s"
                                     .formatted(running, voters.size(), Evidence.names(missing)),
-                            "Start the missing nodes. If they are permanently lost, stop the others"
-                                    + " and run `quorate recover`."));
+                            missing.stream().anyMatch(node -> isStuck(replicas, node))
+                                    ? REPAIR_STUCK
+                                    : "Start the missing nodes. If they are permanently lost, stop"
+                                          + " the others and run `quorate recover`."));
             return;
         }
         judgeLeader(id);
@@ -148,7 +174,9 @@ final class GroupProblems {
                             missing.isEmpty()
                                     ? "Join nodes until there are %d; they get replicas automatically. `quorate why` shows what prevents that."
                                             .formatted(wanted)
-                                    : "Start or replace " + Evidence.names(missing) + "."));
+                                    : missing.stream().allMatch(node -> isStuck(replicas, node))
+                                            ? REPAIR_STUCK
+                                            : "Start or replace " + Evidence.names(missing) + "."));
         }
     }
 
@@ -179,10 +207,19 @@ final class GroupProblems {
                         one.host().node() == node.value() && !one.replica().trouble().isEmpty());
     }
 
+    /// Whether the node's replica runs, but cannot acknowledge new entries.
+    private static boolean isStuck(List<Hosted> replicas, NodeId node) {
+        return replicas.stream()
+                .filter(one -> one.host().node() == node.value())
+                .map(one -> one.replica().knownProgress())
+                .anyMatch(progress -> progress.diskHangs() || !progress.fetchFailure().isEmpty());
+    }
+
     private void judgeReplicas(GroupId id, List<Hosted> replicas, boolean hasQuorum) {
         for (Hosted one : replicas) {
             NodeId node = one.host().id();
             long unapplied = one.host().millisOf(Symptoms.Kind.UNAPPLIED, id.value());
+            ReplicaProgress progress = one.replica().knownProgress();
             if (!one.replica().trouble().isEmpty()) {
                 add(
                         id,
@@ -195,7 +232,20 @@ final class GroupProblems {
                                         .formatted(node, one.replica().trouble()),
                                 "See that node's log, and \"Problems with data\" in the"
                                         + " troubleshooting guide."));
-            } else if (hasQuorum && unapplied >= STALL_MILLIS) {
+            } else if (!progress.fetchFailure().isEmpty()) {
+                add(
+                        id,
+                        -1,
+                        new Finding(
+                                Kind.REPLICA_BEHIND,
+                                false,
+                                false,
+                                "the replica on %s cannot catch up, because it cannot fetch a snapshot: %s"
+                                        .formatted(node, progress.fetchFailure()),
+                                "Open the port for snapshots between all nodes, and check that"
+                                    + " node's free disk space; `quorate doctor` tests both. Stop"
+                                    + " no other node until then."));
+            } else if (hasQuorum && unapplied >= STALL_MILLIS && !progress.diskHangs()) {
                 boolean leads = one.replica().leads();
                 add(
                         id,

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
@@ -14,6 +15,7 @@ import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +36,9 @@ public final class HealthMonitor {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DEADLINE = Duration.ofSeconds(2);
     private static final Duration AGE_MAX = Duration.ofSeconds(3);
+
+    /// The probe is open to all, so callers share a round of requests; but only a very recent one.
+    private static final Duration STOP_AGE_MAX = Duration.ofMillis(200);
 
     private final Cluster cluster;
     private final Scheduler scheduler;
@@ -181,6 +186,45 @@ public final class HealthMonitor {
             }
         }
         return scheduler.join(used.list());
+    }
+
+    /// Why this process should be restarted; empty if it should not. Does not block.
+    public String whyHung() {
+        return Probes.whyHung(samples.get().replicas());
+    }
+
+    /// Which voters on this node have not caught up since its start; empty for none. Does not
+    /// block.
+    public String whyCatchingUp() {
+        return Probes.whyCatchingUp(cluster.view(), samples.get().replicas());
+    }
+
+    /// Why clients should use other nodes although this one runs; empty if they need not. Asks the
+    /// other nodes, as [#problems()] does, only while a group has been without a leader for
+    /// seconds.
+    public String whyNotReady() {
+        NodeSample sample = samples.get();
+        String hung = Probes.whyHung(sample.replicas());
+        String own =
+                hung.isEmpty() ? Probes.whyCatchingUp(cluster.view(), sample.replicas()) : hung;
+        if (!own.isEmpty()) {
+            return own;
+        }
+        List<GroupId> leaderless = Probes.leaderless(observe(sample, host.jobs()));
+        return leaderless.isEmpty() ? "" : Probes.whyCutOff(leaderless, problems().reports());
+    }
+
+    /// Whether this node can stop now. Asks the other nodes, and blocks for two seconds if a linked
+    /// one does not answer.
+    public StopVerdict safeToStop() {
+        MetadataView metadata = samples.get().metadata();
+        if (cluster.version() < ClusterVersion.V4 && metadata.topology().nodes().size() > 1) {
+            return new StopVerdict(
+                    "nodes report their replicas only from cluster version 4 on; check"
+                        + " /health/ready of the other nodes instead",
+                    false);
+        }
+        return Probes.safeToStop(cluster.view().self(), metadata, problems(STOP_AGE_MAX).reports());
     }
 
     private ProblemList gather() {

@@ -1,6 +1,7 @@
 package dev.quorate.node.health;
 
 import dev.quorate.core.GroupStatus;
+import dev.quorate.core.ReplicaProgress;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -28,13 +29,33 @@ public record HealthReport(
     ///
     /// @param voters nodes, according to its log
     /// @param trouble why it has stopped; empty if it has not
+    /// @param outgoing the previous voters during a change of members; null from older releases
+    /// @param progress null from older releases
     public record Replica(
             long group,
             boolean leads,
             List<Long> voters,
             long lastIndex,
             long appliedIndex,
-            String trouble) {
+            String trouble,
+            @Nullable List<Long> outgoing,
+            @Nullable ReplicaProgress progress) {
+
+        /// Creates a replica as older releases report it.
+        public Replica(
+                long group,
+                boolean leads,
+                List<Long> voters,
+                long lastIndex,
+                long appliedIndex,
+                String trouble) {
+            this(group, leads, voters, lastIndex, appliedIndex, trouble, null, null);
+        }
+
+        ReplicaProgress knownProgress() {
+            return Objects.requireNonNullElse(progress, ReplicaProgress.CURRENT);
+        }
+
         /// The part of a status that matters here.
         public static Replica of(GroupStatus status) {
             return new Replica(
@@ -45,7 +66,11 @@ public record HealthReport(
                             .toList(),
                     status.last().index(),
                     status.appliedIndex(),
-                    Objects.requireNonNullElse(status.trouble(), ""));
+                    Objects.requireNonNullElse(status.trouble(), ""),
+                    status.configuration().outgoing().stream()
+                            .map(voter -> voter.node().value())
+                            .toList(),
+                    status.progress());
         }
     }
 
@@ -56,6 +81,11 @@ public record HealthReport(
 
     NodeId id() {
         return new NodeId(node);
+    }
+
+    /// Whether the node's journal has completed no write for seconds.
+    boolean diskHangs() {
+        return Probes.diskHangs(replicas);
     }
 
     /// For how many milliseconds the node has seen a symptom; -1 if it does not.

@@ -44,7 +44,9 @@ public record Problem(
         ARCHIVE_LAGS,
         BACKUP_OVERDUE,
         BACKUP_FAILED,
-        QUOTA_LOW;
+        QUOTA_LOW,
+        DISK_HANGS,
+        REPLICA_BEHIND;
 
         /// Such as `node-down`.
         public String label() {

@@ -43,6 +43,9 @@ public final class Reactor implements RequestQueue {
     private static final long LATE_NANOS = Duration.ofMillis(1).toNanos();
     private static final long STALLED_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /// Readiness waits for replicas that catch up, so their status is published more often.
+    private static final long CATCHING_UP_NANOS = Duration.ofMillis(50).toNanos();
+
     private final NodeCore core;
     private final TimedCore timed;
     private final Parts parts;
@@ -52,6 +55,8 @@ public final class Reactor implements RequestQueue {
     private final WriteTimer writeTimer = new WriteTimer();
     private List<ForJournal> journalTurn = new ArrayList<>();
     private long metadataIndex;
+    private boolean isCatchingUp = true;
+    private long groupsNanos = System.nanoTime() - CATCHING_UP_NANOS;
     private volatile boolean stopping;
     private volatile long stopAtNanos;
     private volatile boolean ended;
@@ -253,8 +258,10 @@ public final class Reactor implements RequestQueue {
         finishTurn();
         boolean changed = parts.view().publish();
         boolean second = counters.turn(System.nanoTime(), inputs, pending.size(), parts.outbox());
+        if (second || (isCatchingUp && turnBeganNanos - groupsNanos >= CATCHING_UP_NANOS)) {
+            publishGroups();
+        }
         if (second) {
-            groups = List.copyOf(core.groups());
             clockCorrectionMicros = core.clockCorrectionMicros();
             latestClockCorrectionMicros = core.latestClockCorrectionMicros();
             load = core.load();
@@ -264,6 +271,12 @@ public final class Reactor implements RequestQueue {
             parts.updateHealth().run();
         }
         return waitNanos(inputs == 0 && due);
+    }
+
+    private void publishGroups() {
+        groups = List.copyOf(core.groups());
+        groupsNanos = turnBeganNanos;
+        isCatchingUp = groups.stream().anyMatch(group -> !group.progress().hasCaughtUp());
     }
 
     private void publish(MetadataView view) {
@@ -377,7 +390,10 @@ public final class Reactor implements RequestQueue {
             case Trace.SnapshotInstalled(var group, _, _) -> parts.view().groupRestored(group);
             case Trace.ApplyResumed(var group) -> parts.view().groupRestored(group);
             case Trace.ReplicaDestroyed(var group, _) -> parts.view().groupRestored(group);
-            case Trace.ReplicaCreated(var replica) -> parts.view().groupRestored(replica.group());
+            case Trace.ReplicaCreated(var replica) -> {
+                parts.view().groupRestored(replica.group());
+                isCatchingUp = true;
+            }
             case Trace _ -> {}
         }
     }

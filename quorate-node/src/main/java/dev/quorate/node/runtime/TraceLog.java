@@ -29,7 +29,8 @@ public final class TraceLog {
         switch (trace) {
             case Trace.ApplyStopped _, Trace.InvariantBroken _ -> LOG.error("Halted: {}", sentence);
             case Trace.ReplicaQuarantined _, Trace.ReplicasDiffer _ -> LOG.error("{}", sentence);
-            case Trace.SnapshotFailed _, Trace.ClockOff _ -> LOG.warn("{}", sentence);
+            case Trace.SnapshotFailed _, Trace.ClockOff _, Trace.DiskStalled _ ->
+                    LOG.warn("{}", sentence);
             case Trace.MessageRefused _ -> {
                 refused(sentence);
                 return;
@@ -133,6 +134,11 @@ public final class TraceLog {
                             ? "this node's wall clock agrees with most other nodes again"
                             : "this node's wall clock differs from most other nodes by %.3f s: correct it; until then, log time follows the other nodes"
                                     .formatted(-micros / 1e6);
+            case Trace.DiskStalled(boolean isStalled) ->
+                    isStalled
+                            ? "an fsync of the journal does not return; this node hands over its"
+                                  + " groups where the other nodes' disks work"
+                            : "the journal's disk completes writes again";
             case Trace.NodeTurnedAway(var by, String why) ->
                     by + " refused a link because this node was removed from the cluster: " + why;
             case Trace.MessageRefused(var from, var group, String why) ->

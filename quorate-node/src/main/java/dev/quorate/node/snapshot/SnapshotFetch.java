@@ -28,12 +28,16 @@ final class SnapshotFetch {
     private static final int ATTEMPTS_MAX = 5;
     private static final long PAUSE_NANOS = 100_000_000;
 
+    /// A round of attempts that takes this long and brings no byte ends the fetch.
+    private static final long SILENT_NANOS = 3_000_000_000L;
+
     private final SnapshotStore store;
     private final SnapshotTransfer transfer;
     private final Semaphore room;
     private final FetchSnapshot wanted;
     private final List<NodeId> sources;
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private long receivedBytes;
 
     /// @param room limits how many snapshots are fetched at once
     /// @param sources nodes to try, in this order; the leader is among them
@@ -104,6 +108,8 @@ final class SnapshotFetch {
     private String fetch() {
         String why = "the fetch was cancelled";
         for (int attempt = 0; attempt < ATTEMPTS_MAX && !cancelled.isDone(); attempt++) {
+            long beganNanos = System.nanoTime();
+            long before = receivedBytes;
             for (NodeId source : sources) {
                 if (cancelled.isDone() || store.holds(wanted.group(), wanted.meta())) {
                     break;
@@ -123,6 +129,11 @@ final class SnapshotFetch {
             }
             if (store.holds(wanted.group(), wanted.meta())) {
                 return "";
+            }
+            boolean isSilent =
+                    receivedBytes == before && System.nanoTime() - beganNanos >= SILENT_NANOS;
+            if (isSilent) {
+                return why; // the cause is reported now, and the leader offers the snapshot again
             }
             pause(attempt);
         }
@@ -150,7 +161,9 @@ final class SnapshotFetch {
         GroupId group = wanted.group();
         try (IncomingSnapshot staged = store.stage(group, wanted.meta())) {
             if (!staged.isComplete()) {
+                long offset = staged.offset();
                 Attempt result = transfer(source, staged);
+                receivedBytes += staged.offset() - offset;
                 if (result.retry() != null) {
                     return result;
                 }

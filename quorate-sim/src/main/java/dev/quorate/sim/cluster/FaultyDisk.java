@@ -17,6 +17,9 @@ public final class FaultyDisk {
     private final SimDisk disk;
     private long slowUntilNanos;
     private long slowestNanos;
+    private long delayNanos;
+    private long delayedUntilNanos;
+    private long engineHangsUntilNanos;
     private int fills;
     private boolean refusesState;
     private boolean hasIgnoredForces;
@@ -34,9 +37,26 @@ public final class FaultyDisk {
     /// Duration of the next force.
     long forceNanos() {
         Faults.Delays delays = world.faults.delays();
-        return world.nowNanos() < slowUntilNanos
-                ? 50_000_000L + random.nextLong(slowestNanos - 50_000_000L)
-                : random.between(delays.forceMin(), delays.forceMax());
+        long extraNanos = Math.clamp(delayedUntilNanos - world.nowNanos(), 0, delayNanos);
+        return extraNanos
+                + (world.nowNanos() < slowUntilNanos
+                        ? 50_000_000L + random.nextLong(slowestNanos - 50_000_000L)
+                        : random.between(delays.forceMin(), delays.forceMax()));
+    }
+
+    /// Adds `eachNanos` to every force for a while; none lasts longer than that.
+    void delay(long eachNanos, long nanos) {
+        delayNanos = eachNanos;
+        delayedUntilNanos = world.nowNanos() + nanos;
+    }
+
+    void hangEngine(long nanos) {
+        engineHangsUntilNanos = world.nowNanos() + nanos;
+    }
+
+    /// How long the next call of a state machine waits for its engine.
+    long engineWaitNanos() {
+        return Math.max(0, engineHangsUntilNanos - world.nowNanos());
     }
 
     /// Makes forces slow for a while.
@@ -139,6 +159,8 @@ public final class FaultyDisk {
     /// Ends lack of space and slowness.
     void calm() {
         slowUntilNanos = 0;
+        delayedUntilNanos = 0;
+        engineHangsUntilNanos = 0;
         fills++;
         restoreSpace();
     }

@@ -375,6 +375,7 @@ public final class Invariants {
                     Trace.NodeTurnedAway _,
                     Trace.Founded _,
                     Trace.ClockOff _,
+                    Trace.DiskStalled _,
                     Trace.MessageRefused _ -> {}
         }
     }

@@ -85,6 +85,24 @@ public final class NodeFaults {
         disk.slow(nanos, 2_000_000_000L);
     }
 
+    /// Makes every force take `eachNanos` longer for a while.
+    public void delayForces(long eachNanos, long nanos) {
+        event("forces take " + eachNanos + " ns for " + nanos + " ns");
+        disk.delay(eachNanos, nanos);
+    }
+
+    /// Blocks the state machines for a while.
+    public void hangEngine(long nanos) {
+        event("engine hangs for " + nanos + " ns");
+        disk.hangEngine(nanos);
+    }
+
+    /// Makes every fetch of a snapshot fail.
+    public void blockSnapshots() {
+        event("the port for snapshots is blocked");
+        node.fetcher.isBlocked = true;
+    }
+
     /// Leaves no space for new files, or for one more, for a while.
     public void fillDisk(long nanos) {
         event("disk full for " + nanos + " ns");
@@ -177,6 +195,7 @@ public final class NodeFaults {
     /// Ends all faults of the node. Corrects a clock that is too wrong for elections to succeed.
     void calm() {
         disk.calm();
+        node.fetcher.isBlocked = false;
         clock.release(world.nowNanos());
         clock.limitDrift(world.nowNanos());
         processPause.end();

@@ -97,6 +97,7 @@ public final class SimLanes {
     private long applyNanos(GroupId group) {
         Long extraNanos = longBatchNanos.remove(group);
         return (extraNanos == null ? 1_000 : extraNanos)
+                + storage.disk.engineWaitNanos()
                 + node.random().nextLong(node.world().config.shell().applyCost().toNanos());
     }
 

@@ -74,6 +74,9 @@ public final class SimNetwork {
     /// Messages sent before this time arrive after it.
     private final long[][] delayedUntilNanos;
 
+    /// One-way delay that comes from the distance.
+    private final long[][] distanceNanos;
+
     private final int[][] reported;
     private final boolean[][] checking;
     private final Map<GroupId, NodeId> mutedReplicas = new TreeMap<>();
@@ -90,6 +93,7 @@ public final class SimNetwork {
         cut = new boolean[nodes][nodes];
         flapping = new boolean[nodes][nodes];
         delayedUntilNanos = new long[nodes][nodes];
+        distanceNanos = new long[nodes][nodes];
         reported = new int[nodes][nodes];
         checking = new boolean[nodes][nodes];
         for (int[] row : reported) {
@@ -183,6 +187,7 @@ public final class SimNetwork {
     private void deliverLater(NodeId from, NodeId to, List<PeerMessage> messages) {
         Faults faults = world.faults;
         long delayNanos = random.between(faults.delayMin(), faults.delays().delayMax());
+        delayNanos += distanceNanos[slot(from)][slot(to)];
         if (random.chance(faults.of(FaultKind.LATE))) {
             delayNanos += random.nextLong(2_000_000_000L);
         }
@@ -203,6 +208,11 @@ public final class SimNetwork {
                 target.receive(from, message);
             }
         }
+    }
+
+    /// Delays all messages in one direction from now on; healing does not change that.
+    public void distance(NodeId from, NodeId to, long nanos) {
+        distanceNanos[slot(from)][slot(to)] = nanos;
     }
 
     /// Cuts one direction.

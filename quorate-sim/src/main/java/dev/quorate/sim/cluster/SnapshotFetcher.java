@@ -12,6 +12,7 @@ public final class SnapshotFetcher {
     private final SimNetwork network;
     private final SimSnapshots snapshots;
     private final TreeMap<GroupId, Long> begun = new TreeMap<>();
+    boolean isBlocked;
 
     SnapshotFetcher(SimNode node, SimNetwork network, SimSnapshots snapshots) {
         this.node = node;
@@ -29,7 +30,8 @@ public final class SnapshotFetcher {
                     if (!snapshots.isCurrent(group, mine)) {
                         return;
                     }
-                    SimSnapshots.Content content = network.fetch(node.id(), fetch.from(), fetch);
+                    SimSnapshots.Content content =
+                            isBlocked ? null : network.fetch(node.id(), fetch.from(), fetch);
                     if (content == null) {
                         node.post(
                                 new NodeInput.SnapshotFailed(

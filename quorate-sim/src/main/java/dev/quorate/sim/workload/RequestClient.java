@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the operations of clients to nodes, retries them, and reports their outcome. Checks that
@@ -111,6 +112,7 @@ public final class RequestClient implements SimNode.Clients {
     private final Prng random;
     private final TreeMap<Long, Attempt> pending = new TreeMap<>();
     private final TreeMap<Long, Attempt> waiting = new TreeMap<>();
+    private final TreeMap<Long, Consumer<Outcome>> single = new TreeMap<>();
     private long lastWait;
     private long lastRequest;
     private boolean retriesStopped;
@@ -140,6 +142,15 @@ public final class RequestClient implements SimNode.Clients {
         } else {
             begin(request, true);
         }
+    }
+
+    /// Sends one request, which is neither retried nor part of a history.
+    ///
+    /// @param request creates it from its id
+    /// @param then not called if the node crashes
+    public void sendOnce(NodeId to, LongFunction<NodeInput> request, Consumer<Outcome> then) {
+        single.put(++lastRequest, then);
+        node(to).post(request.apply(lastRequest));
     }
 
     /// Sends an operation and retries it until there is an answer.
@@ -245,6 +256,11 @@ public final class RequestClient implements SimNode.Clients {
     public void reply(NodeId node, NodeEffect.Reply reply) {
         if (reply.requestId() < 0) {
             operator.replied(reply.requestId());
+            return;
+        }
+        Consumer<Outcome> then = single.remove(reply.requestId());
+        if (then != null) {
+            then.accept(reply.outcome());
             return;
         }
         boolean isOfApplication = world.application != null && reply.requestId() > lastRequest;

@@ -1,0 +1,66 @@
+package dev.quorate.raft;
+
+import static dev.quorate.raft.RaftDriver.N2;
+import static dev.quorate.raft.RaftDriver.N3;
+import static dev.quorate.raft.RaftDriver.beat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.raft.RaftEffect.Reason;
+import dev.quorate.raft.RaftEffect.Rejected;
+import dev.quorate.raft.RaftMessage.AppendAccepted;
+import dev.quorate.raft.RaftMessage.FollowerStatus;
+import dev.quorate.raft.RaftMessage.HeartbeatReply;
+import dev.quorate.raft.RaftMessage.TimeoutNow;
+import org.junit.jupiter.api.Test;
+
+/// Replicas without progress (ADR 74). The scenario `hung-disk` has the usual cases.
+class RaftStallTest {
+    private static final RaftInput STALLED = new RaftInput.Disk(DiskState.STALLED);
+
+    @Test
+    void aStalledLeaderHandsOverOnlyToAFollowerThatHasWrittenMore() {
+        RaftDriver leader = RaftDriver.fresh().elect().step(STALLED).timeout();
+        long probe = leader.raft.lastPosition().index();
+        leader.receive(N2, new HeartbeatReply(1, 1)).receive(N3, new HeartbeatReply(1, 1));
+
+        assertThat(leader.timeout().raft.takesProposals()).isTrue();
+
+        leader.receive(N2, new AppendAccepted(1, probe, 1)).timeout();
+        assertThat(leader.sentTo(N2)).contains(new TimeoutNow(1));
+    }
+
+    @Test
+    void aStalledLeaderStaysIfTheOthersAreNoMajorityWithoutIt() {
+        RaftDriver leader = RaftDriver.fresh().elect().step(STALLED).timeout();
+        leader.receive(N2, new AppendAccepted(1, leader.raft.lastPosition().index(), 1));
+        leader.receive(N3, new FollowerStatus(1, 0, true, false));
+
+        assertThat(leader.timeout().raft.takesProposals()).isTrue();
+    }
+
+    @Test
+    void aReadWhoseRequestForTheIndexWasLostIsRoutedAgain() {
+        RaftDriver follower = RaftDriver.fresh();
+        follower.receive(N2, beat(1, 0, 0, 0)).persistAll();
+        follower.step(new RaftInput.Read(42, false));
+        Rejected again = new Rejected(42, Reason.NOT_LEADER, null);
+
+        for (int round = 1; round <= 4; round++) {
+            follower.nowMillis += 100;
+            assertThat(follower.receive(N2, beat(1, 0, round, 0)).effects).doesNotContain(again);
+        }
+        follower.nowMillis += 100;
+
+        assertThat(follower.receive(N2, beat(1, 0, 5, 0)).effects).contains(again);
+    }
+
+    @Test
+    void aPauseOfTheProcessIsNoStall() {
+        StallTimer timer = new StallTimer(200);
+        timer.sample(0, true, 7);
+
+        assertThat(timer.sample(100, true, 7)).isEqualTo(100);
+        assertThat(timer.sample(60_000, true, 7)).isEqualTo(300);
+        assertThat(timer.sample(60_100, true, 8)).isZero();
+    }
+}

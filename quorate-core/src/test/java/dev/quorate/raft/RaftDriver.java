@@ -32,6 +32,7 @@ final class RaftDriver {
     long nowMillis = 1_000;
     boolean mayDeferApply;
     private long lastTicket;
+    private long lastSubmitted;
 
     RaftDriver(Restored restored) {
         this(restored, RaftConfig.Limits.DEFAULT);
@@ -121,6 +122,7 @@ final class RaftDriver {
         for (Persist persist : persists()) {
             lastTicket = persist.ticket();
         }
+        applied().forEach(index -> lastSubmitted = index);
         return this;
     }
 
@@ -136,6 +138,11 @@ final class RaftDriver {
     RaftDriver timeout() {
         nowMillis = raft.nextDeadlineNanos() / 1_000_000 + 1;
         return step(new RaftInput.Wakeup());
+    }
+
+    /// Completes the batch that the state machine has.
+    RaftDriver applyAll() {
+        return step(new RaftInput.Applied(lastSubmitted));
     }
 
     /// Completes all writes; `effects` contains the result.

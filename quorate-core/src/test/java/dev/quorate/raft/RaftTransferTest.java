@@ -176,7 +176,7 @@ class RaftTransferTest {
         long start = leader.nowMillis;
         while (leader.nowMillis < start + 60_000) {
             long term = leader.raft.term();
-            leader.timeout();
+            leader.applyAll().timeout();
             if (leader.sentTo(N2).contains(new TimeoutNow(term))) {
                 asked.add(leader.nowMillis - start);
                 leader.receive(N3, new HeartbeatReply(term + 1, 0)).persistAll();

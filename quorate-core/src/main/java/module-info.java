@@ -42,6 +42,9 @@ module dev.quorate.core {
     exports dev.quorate.recovery to
             dev.quorate.node,
             quorate.app;
+    exports dev.quorate.relay to
+            dev.quorate.sim,
+            dev.quorate.transport;
     exports dev.quorate.session to
             dev.quorate.kv,
             dev.quorate.node,

@@ -34,6 +34,8 @@ public enum Feature {
     QUERIES(12),
     /// Accepts [PeerMessage.Pending].
     PENDING_WRITES(13),
+    /// Relays frames between other nodes, and accepts relayed frames.
+    RELAYS(14),
     /// Accepts more credit for a bulk transfer than its first window.
     GROWING_WINDOWS(15);
 

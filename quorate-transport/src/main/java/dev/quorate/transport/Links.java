@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// from the peer on the connection that the peer dialled. So [Listener#linkUp] reports the outgoing
 /// direction only, and frames may arrive from a peer that is currently unreachable.
 ///
-/// Frames are delivered at most once. They keep their order within one lane of one link, but not
+/// While the link to a peer does not work, its frames pass a third node that reaches both. The peer
+/// then counts as up. A change of route that may have lost frames is reported like a reconnect.
+///
+/// Frames are delivered at most once. They keep their order within one lane of one route, but not
 /// across lanes or after a reconnect. All methods may be called from any thread, and only [#close]
 /// blocks.
 public interface Links extends AutoCloseable {

@@ -59,6 +59,9 @@ final class UdpRelay implements AutoCloseable {
     private long lastSent;
     private volatile boolean closed;
 
+    /// Whether all datagrams are dropped.
+    volatile boolean isCut;
+
     UdpRelay(InetSocketAddress target, Conditions conditions, long seed) throws IOException {
         this.target = target;
         this.conditions = conditions;
@@ -183,7 +186,7 @@ final class UdpRelay implements AutoCloseable {
     }
 
     private void send(DatagramChannel by, SocketAddress to, byte[] bytes) {
-        if (random.nextDouble() < conditions.loss()) {
+        if (isCut || random.nextDouble() < conditions.loss()) {
             lost.incrementAndGet();
             return;
         }

@@ -145,6 +145,12 @@ public final class AcceptedConnection {
         lanes[lane] = true;
     }
 
+    /// Wraps the receiver of one stream's frames, so that it gets a relayed frame together with its
+    /// envelope.
+    public static FrameSplitter.Sink joiningEnvelopes(FrameSplitter.Sink receiver) {
+        return new RelayFrames.EnvelopeJoiner(receiver);
+    }
+
     /// Handles a frame: the first must be hello, later ones go to the listener.
     public void frame(ByteBuffer content) throws Refused {
         switch (state) {

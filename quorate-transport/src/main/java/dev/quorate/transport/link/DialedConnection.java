@@ -31,6 +31,12 @@ public final class DialedConnection {
         /// The connection failed or was closed. Called once.
         void ended(DialedConnection connection, CloseReason how, String cause);
 
+        /// A keepalive is sent.
+        default void pinged(DialedConnection connection) {}
+
+        /// A keepalive was answered.
+        default void echoed(DialedConnection connection) {}
+
         /// The carrier accepts more data again.
         void writable();
 
@@ -307,6 +313,7 @@ public final class DialedConnection {
             sendJournalPosition();
             pinging = true;
             pingedNanos = System.nanoTime();
+            owner.pinged(this);
             var _ =
                     write(0, Unpooled.wrappedBuffer(new byte[Integer.BYTES]))
                             .addListener(done -> pinging = false);
@@ -327,6 +334,7 @@ public final class DialedConnection {
 
     private void echoed() {
         rttMicros = Math.max(1, (System.nanoTime() - pingedNanos) / 1_000);
+        owner.echoed(this);
     }
 
     private void expire() {

@@ -48,6 +48,7 @@ final class DialedLink implements DialedConnection.Owner {
     private final LinkContext context;
     private final Dialler dialler;
     private final NodeId peer;
+    private final LinkRoutes routes;
     private final Breaker breaker;
     private final SendQueue queue;
     private final AtomicBoolean drainAsked = new AtomicBoolean();
@@ -57,6 +58,8 @@ final class DialedLink implements DialedConnection.Owner {
     private final LongAdder bytesOut = new LongAdder();
     private final LongAdder dials = new LongAdder();
     private final LongAdder losses = new LongAdder();
+    private final LongAdder framesRelayed = new LongAdder();
+    private final LongAdder framesForwarded = new LongAdder();
     private final PeerAddresses addresses;
     private final Predicate<InetSocketAddress> isTaken;
     // connection with newer certificates or to another address; replaces `current` once it is up
@@ -69,17 +72,21 @@ final class DialedLink implements DialedConnection.Owner {
     private volatile @Nullable DialedConnection current;
     private volatile @Nullable FeatureSet features;
     private volatile boolean up;
+    private volatile InetSocketAddress knownAddress;
 
     /// @param isTaken whether an address is known to belong to another peer
     DialedLink(
             LinkContext context,
             Dialler dialler,
+            LinkRoutes routes,
             Breaker breaker,
             NodeId peer,
             InetSocketAddress address,
             Predicate<InetSocketAddress> isTaken) {
         this.context = context;
         this.dialler = dialler;
+        this.routes = routes;
+        this.knownAddress = address;
         this.breaker = breaker;
         this.peer = peer;
         this.addresses = new PeerAddresses(context.options().finding(), address);
@@ -100,6 +107,54 @@ final class DialedLink implements DialedConnection.Owner {
             return false;
         }
         framesOut.add(count);
+        return askToDrain();
+    }
+
+    /// Queues a probe, or this node's frames for a peer that this link's peer relays to.
+    boolean sendShared(int lane, ByteBuffer frames) {
+        return up && queue.offer(lane, frames) && askToDrain();
+    }
+
+    /// Queues a frame of another node, unless that would crowd out this node's own.
+    boolean forward(int lane, ByteBuffer frames) {
+        boolean isQueued = !queue.isHalfFull(lane) && sendShared(lane, frames);
+        if (isQueued) {
+            framesForwarded.increment();
+        }
+        return isQueued;
+    }
+
+    /// Counts frames for the peer that were offered to the link of a relay.
+    void countRelayed(int count, boolean isQueued) {
+        if (isQueued) {
+            framesOut.add(count);
+            framesRelayed.add(count);
+        } else {
+            framesRefused.add(count);
+        }
+    }
+
+    /// Closes the connection, so that the peer is dialled again. From any thread.
+    void reconnect(String cause) {
+        try {
+            dialler.loop()
+                    .execute(() -> {
+                        DialedConnection connection = current;
+                        if (connection != null && up) {
+                            connection.close(RefusalCode.CLOSED, cause);
+                        }
+                    });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the link to {} was closed already", peer);
+        }
+    }
+
+    /// The peer's address as it was last set. From any thread.
+    InetSocketAddress knownAddress() {
+        return knownAddress;
+    }
+
+    private boolean askToDrain() {
         if (drainAsked.compareAndSet(false, true)) {
             try {
                 dialler.loop().execute(this::drain);
@@ -128,26 +183,36 @@ final class DialedLink implements DialedConnection.Owner {
     /// Statistics of the link. From any thread.
     ///
     /// @param in counters of the traffic from the peer
-    LinkStats stats(ReceivedCounters in) {
+    /// @param laneBytes of the link that carries the peer's frames
+    LinkStats stats(ReceivedCounters in, List<Long> laneBytes) {
         DialedConnection connection = current;
+        LinkStats.Detour detour = routes.detour(peer);
         return new LinkStats(
                 peer,
-                up,
+                up || detour != null,
                 switch (breaker.state()) {
                     case CLOSED -> LinkStats.Reach.REACHABLE;
                     case OPEN -> LinkStats.Reach.UNREACHABLE;
                     case PROBING -> LinkStats.Reach.PROBING;
                 },
-                features,
+                routes.features(peer),
                 connection == null ? 0 : connection.rttMicros(),
                 bytesOut.sum(),
                 framesOut.sum(),
                 in.bytes(),
                 in.frames(),
-                queue.laneBytes(),
+                laneBytes,
                 framesRefused.sum(),
                 dials.sum(),
-                losses.sum());
+                losses.sum(),
+                detour,
+                framesRelayed.sum(),
+                framesForwarded.sum());
+    }
+
+    /// Bytes queued on each lane. From any thread.
+    List<Long> laneBytes() {
+        return queue.laneBytes();
     }
 
     /// Dials the peer, unless there is a connection or an attempt.
@@ -172,6 +237,7 @@ final class DialedLink implements DialedConnection.Owner {
     /// Updates the peer's address. A new address is dialled at once, unless the link already uses
     /// it.
     void address(InetSocketAddress known) {
+        knownAddress = known;
         if (!addresses.moved(known)) {
             return;
         }
@@ -269,7 +335,21 @@ final class DialedLink implements DialedConnection.Owner {
         }
         if (!up) {
             up = true;
-            context.linkUp(peer);
+            routes.linkUp(peer, features);
+        }
+    }
+
+    @Override
+    public void pinged(DialedConnection connection) {
+        if (connection == current) {
+            routes.pinged(peer);
+        }
+    }
+
+    @Override
+    public void echoed(DialedConnection connection) {
+        if (connection == current) {
+            routes.echoed(peer);
         }
     }
 
@@ -326,7 +406,7 @@ final class DialedLink implements DialedConnection.Owner {
         queue.clear();
         if (wasUp) {
             losses.increment();
-            context.linkDown(peer, cause);
+            routes.linkDown(peer, cause);
         } else {
             LOG.debug("dialling {} failed: {}", peer, cause);
         }

@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
 /// ```
 final class JournalFrame {
     private static final byte TYPE = (byte) 0xF0;
-    private static final int BYTES = 1 + 8 + 8;
+    static final int BYTES = 1 + 8 + 8;
 
     private JournalFrame() {}
 

@@ -1,7 +1,9 @@
 package dev.quorate.transport.link;
 
+import dev.quorate.relay.Router;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
+import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerLinks implements Acceptor.Handler {
     private final LinkContext context;
     private final Dialler dialler;
+    private final LinkRoutes routes;
     private final ConcurrentHashMap<NodeId, DialedLink> links = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeId, ReceivedCounters> inbound = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -31,6 +35,14 @@ public final class PeerLinks implements Acceptor.Handler {
     public PeerLinks(LinkContext context, Dialler dialler) {
         this.context = context;
         this.dialler = dialler;
+        routes = new LinkRoutes(context, links, this::deliver);
+        var _ =
+                dialler.loop()
+                        .scheduleWithFixedDelay(
+                                routes::tick,
+                                Router.TICK_NANOS,
+                                Router.TICK_NANOS,
+                                TimeUnit.NANOSECONDS);
     }
 
     /// See [Links#send].
@@ -38,9 +50,7 @@ public final class PeerLinks implements Acceptor.Handler {
         if (lane < 0 || lane >= Links.LANES) {
             throw new IllegalArgumentException("unknown lane " + lane);
         }
-        int count = SendQueue.requireFrames(frames);
-        DialedLink link = links.get(to);
-        return link != null && link.send(lane, frames, count);
+        return routes.send(to, lane, frames, SendQueue.requireFrames(frames));
     }
 
     /// See [Links#peers].
@@ -67,8 +77,7 @@ public final class PeerLinks implements Acceptor.Handler {
 
     /// See [Links#features].
     public @Nullable FeatureSet features(NodeId peer) {
-        DialedLink link = links.get(peer);
-        return link == null ? null : link.features();
+        return routes.features(peer);
     }
 
     /// Address on which a peer serves bulk transfers, or null if unknown.
@@ -80,7 +89,13 @@ public final class PeerLinks implements Acceptor.Handler {
     /// See [Links#stats].
     public List<LinkStats> stats() {
         List<LinkStats> stats = new ArrayList<>();
-        new TreeMap<>(links).forEach((peer, link) -> stats.add(link.stats(inboundOf(peer))));
+        new TreeMap<>(links)
+                .forEach((peer, link) -> {
+                    LinkStats.Detour detour = routes.detour(peer);
+                    DialedLink carrier =
+                            detour == null ? link : links.getOrDefault(detour.relay(), link);
+                    stats.add(link.stats(inboundOf(peer), carrier.laneBytes()));
+                });
         return stats;
     }
 
@@ -108,7 +123,17 @@ public final class PeerLinks implements Acceptor.Handler {
 
     /// A frame arrived. On the accepting event loop.
     @Override
-    public void received(NodeId from, ByteBuffer frame) {
+    public void received(NodeId from, ByteBuffer frame) throws Refused {
+        if (RelayFrames.isRelayed(frame)) {
+            routes.relayedReceived(from, frame);
+        } else if (RelayFrames.isProbe(frame)) {
+            routes.probeReceived(from, RelayFrames.probe(frame));
+        } else {
+            deliver(from, frame);
+        }
+    }
+
+    private void deliver(NodeId from, ByteBuffer frame) {
         inboundOf(from).count(frame.remaining());
         context.received(from, frame);
     }
@@ -124,15 +149,19 @@ public final class PeerLinks implements Acceptor.Handler {
             if (link != null && !addresses.containsKey(known)) {
                 links.remove(known);
                 inbound.remove(known);
-                link.close(known + " is not a peer of this node");
+                String cause = known + " is not a peer of this node";
+                link.close(cause);
+                routes.remove(known, cause);
             }
         }
         addresses.forEach((peer, address) -> {
             DialedLink link = links.get(peer);
             if (link == null) {
                 DialedLink added =
-                        new DialedLink(context, dialler, breaker(), peer, address, this::isTaken);
+                        new DialedLink(
+                                context, dialler, routes, breaker(), peer, address, this::isTaken);
                 links.put(peer, added);
+                routes.add(peer);
                 added.dial();
             } else {
                 link.address(address);

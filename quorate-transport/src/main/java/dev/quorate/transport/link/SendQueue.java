@@ -90,6 +90,12 @@ public final class SendQueue {
         }
     }
 
+    /// Whether half of the limit that applies to a lane is used.
+    boolean isHalfFull(int lane) {
+        Budget budget = budget(lane);
+        return budget.costBytes.get() >= budget.bytesMax / 2;
+    }
+
     boolean isEmpty() {
         return urgent.waiting.isEmpty() && others.waiting.isEmpty();
     }

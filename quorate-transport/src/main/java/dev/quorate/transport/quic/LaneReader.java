@@ -6,6 +6,7 @@ import dev.quorate.transport.bulk.ServedTransfer;
 import dev.quorate.transport.bulk.TransferReader;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
+import dev.quorate.transport.link.AcceptedConnection;
 import dev.quorate.transport.link.FrameSplitter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -98,7 +99,9 @@ final class LaneReader extends ChannelInboundHandlerAdapter {
             carrier.claim(in.readUnsignedByte(), ctx.channel());
             splitter =
                     new FrameSplitter(
-                            ctx.alloc(), Links.FRAME_BYTES_MAX, carrier.connection()::frame);
+                            ctx.alloc(),
+                            Links.FRAME_BYTES_MAX,
+                            AcceptedConnection.joiningEnvelopes(carrier.connection()::frame));
             frames = splitter;
         }
         return splitter;

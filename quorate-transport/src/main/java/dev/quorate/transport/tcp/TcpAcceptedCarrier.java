@@ -95,7 +95,11 @@ final class TcpAcceptedCarrier extends ChannelInboundHandlerAdapter implements A
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        frames = new FrameSplitter(ctx.alloc(), Links.FRAME_BYTES_MAX, this::frame);
+        frames =
+                new FrameSplitter(
+                        ctx.alloc(),
+                        Links.FRAME_BYTES_MAX,
+                        AcceptedConnection.joiningEnvelopes(this::frame));
         connection.arrived();
     }
 

@@ -1,0 +1,6 @@
+/// The route to each peer: its own link, or a third node while that link is down. Start at
+/// [dev.quorate.relay.Router]. Depends only on `types`.
+@NullMarked
+package dev.quorate.relay;
+
+import org.jspecify.annotations.NullMarked;

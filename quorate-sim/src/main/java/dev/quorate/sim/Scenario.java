@@ -291,6 +291,14 @@ public enum Scenario {
             SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
             return new RegionsRun(simulation(draw, reduced), reduced, draw.random).play();
         }
+    },
+    /// Any pattern of cut links, held for long. Clients are served directly or through a relay.
+    CUT_LINKS {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
+            return new CutLinksRun(simulation(draw, config), config, draw.random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

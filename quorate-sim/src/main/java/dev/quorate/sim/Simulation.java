@@ -9,6 +9,7 @@ import dev.quorate.sim.cluster.FaultInjector;
 import dev.quorate.sim.cluster.Invariants;
 import dev.quorate.sim.cluster.SimNetwork;
 import dev.quorate.sim.cluster.SimNode;
+import dev.quorate.sim.cluster.SimRoutes;
 import dev.quorate.sim.cluster.SimStorage;
 import dev.quorate.sim.cluster.SimTicket;
 import dev.quorate.sim.operator.MembershipOperator;
@@ -99,6 +100,11 @@ public final class Simulation {
         nodes.add(node);
         network.attach(node);
         return node;
+    }
+
+    /// Gives the nodes real links with relays; call it before they start.
+    SimRoutes useRelays() {
+        return new SimRoutes(world, network, nodes);
     }
 
     /// Starts all nodes and waits until the cluster is founded and serves.

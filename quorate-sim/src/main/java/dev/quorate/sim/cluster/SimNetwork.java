@@ -85,6 +85,9 @@ public final class SimNetwork {
     /// Counts the messages that are sent; null while they are not counted.
     public @Nullable TrafficMeter meter;
 
+    /// Decides about links and carries the messages; null in scenarios without relays.
+    @Nullable SimRoutes routes;
+
     /// @param nodes maximum number of nodes
     public SimNetwork(World world, int nodes) {
         this.world = world;
@@ -125,7 +128,7 @@ public final class SimNetwork {
             endpoints.get(slot(from)).post(new NodeInput.NotSent(to, forward.requestId(), false));
             return;
         }
-        if (isCut(from, to)
+        if ((routes == null && isCut(from, to))
                 || isDropped(from, to, message)
                 || random.chance(faults.of(FaultKind.LOSS))) {
             return;
@@ -178,13 +181,23 @@ public final class SimNetwork {
     /// Fetches a snapshot for `to`, if the nodes can reach each other.
     SimSnapshots.@Nullable Content fetch(NodeId to, NodeId from, NodeEffect.FetchSnapshot fetch) {
         Endpoint source = endpoints.get(slot(from));
-        boolean reachable = source.isUp() && !isCut(from, to) && !isCut(to, from);
+        // snapshots are not relayed
+        boolean reachable =
+                source.isUp()
+                        && !isCut(from, to)
+                        && !isCut(to, from)
+                        && (routes == null || routes.connects(to, from));
         return reachable && !random.chance(world.faults.of(FaultKind.LOSS))
                 ? source.serve(fetch)
                 : null;
     }
 
     private void deliverLater(NodeId from, NodeId to, List<PeerMessage> messages) {
+        int boot = endpoints.get(slot(from)).incarnation();
+        if (routes != null) {
+            routes.carry(from, to, () -> deliver(from, boot, to, messages));
+            return;
+        }
         Faults faults = world.faults;
         long delayNanos = random.between(faults.delayMin(), faults.delays().delayMax());
         delayNanos += distanceNanos[slot(from)][slot(to)];
@@ -192,13 +205,12 @@ public final class SimNetwork {
             delayNanos += random.nextLong(2_000_000_000L);
         }
         delayNanos += Math.max(0, delayedUntilNanos[slot(from)][slot(to)] - world.nowNanos());
-        int boot = endpoints.get(slot(from)).incarnation();
         world.events.after(delayNanos, () -> deliver(from, boot, to, messages));
     }
 
     private void deliver(NodeId from, int boot, NodeId to, List<PeerMessage> messages) {
         Endpoint target = endpoints.get(slot(to));
-        if (!target.isUp() || isCut(from, to) || !admissions.get(slot(to)).accepts(from, boot)) {
+        if (!target.isUp() || (routes == null && isCut(from, to)) || !admits(to, from, boot)) {
             return;
         }
         for (PeerMessage message : messages) {
@@ -213,6 +225,18 @@ public final class SimNetwork {
     /// Delays all messages in one direction from now on; healing does not change that.
     public void distance(NodeId from, NodeId to, long nanos) {
         distanceNanos[slot(from)][slot(to)] = nanos;
+    }
+
+    /// Whether a node accepts a peer after that one's start number `boot`.
+    boolean admits(NodeId node, NodeId peer, int boot) {
+        return admissions.get(slot(node)).accepts(peer, boot);
+    }
+
+    /// Tells a node at once that its route to a peer is up or down.
+    void report(NodeId node, NodeId peer, boolean isUp) {
+        reported[slot(node)][slot(peer)] = isUp ? endpoints.get(slot(peer)).incarnation() : DOWN;
+        endpoints.get(slot(node)).post(new NodeInput.LinkChanged(peer, isUp));
+        detectors.link(node, peer, isUp);
     }
 
     /// Cuts one direction.
@@ -328,6 +352,9 @@ public final class SimNetwork {
             Arrays.fill(row, 0);
         }
         mutedReplicas.clear();
+        if (routes != null) {
+            routes.heal();
+        }
         refresh();
     }
 
@@ -358,6 +385,9 @@ public final class SimNetwork {
     /// Notifies nodes of changed links after a short time. Call this after a start, a crash or a
     /// cut.
     void refresh() {
+        if (routes != null) {
+            return;
+        }
         for (int a = 0; a < endpoints.size(); a++) {
             for (int b = 0; b < endpoints.size(); b++) {
                 if (a != b && !checking[a][b] && reported[a][b] != state(a, b)) {
@@ -375,6 +405,9 @@ public final class SimNetwork {
     void forget(NodeId node) {
         Arrays.fill(reported[slot(node)], DOWN);
         admissions.set(slot(node), new PeerAdmission(world, endpoints, slot(node)));
+        if (routes != null) {
+            routes.started(node);
+        }
     }
 
     private void notifyLink(int a, int b) {

@@ -8,6 +8,7 @@ import dev.quorate.node.health.HostFacts;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.SecurityReport;
+import dev.quorate.transport.LinkStats;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -43,7 +44,21 @@ final class NodeSampler implements Supplier<NodeSample> {
                         .toList(),
                 replicas.get().stream().map(HealthReport.Replica::of).toList(),
                 node.transactionStatus().groups(),
-                certificates(metadata));
+                certificates(metadata),
+                relays());
+    }
+
+    private List<HealthReport.RelayedPeer> relays() {
+        List<HealthReport.RelayedPeer> all = new ArrayList<>();
+        for (LinkStats link : node.links()) {
+            LinkStats.Detour detour = link.detour();
+            if (detour != null) {
+                all.add(
+                        new HealthReport.RelayedPeer(
+                                link.peer().value(), detour.relay().value(), detour.millis()));
+            }
+        }
+        return all;
     }
 
     private static boolean isUnreachable(ClusterView.Node other) {

@@ -157,7 +157,8 @@ public final class HealthMonitor {
                         .toList(),
                 StuckTransactions.waits(sample.locks(), view.groupOfVShard()),
                 facts.with(sample.certificates()),
-                failures.get());
+                failures.get(),
+                sample.relays());
     }
 
     /// The problems of the cluster, at most three seconds old. Blocks for two seconds if a linked

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param refusals vShards whose requests have been failing on this node
 /// @param waits transactions in the groups that it leads, which another group keeps from ending
 /// @param failures recent ones of the application's code; null from older releases
+/// @param relays null from older releases
 public record HealthReport(
         long node,
         String state,
@@ -24,7 +25,39 @@ public record HealthReport(
         List<Refusal> refusals,
         List<StuckTransactions.Wait> waits,
         HostFacts host,
-        @Nullable List<String> failures) {
+        @Nullable List<String> failures,
+        @Nullable List<RelayedPeer> relays) {
+    /// Creates the report of a node that uses no relay.
+    public HealthReport(
+            long node,
+            String state,
+            long uptimeSeconds,
+            List<String> troubles,
+            List<Replica> replicas,
+            List<Symptoms.Lasting> symptoms,
+            List<Refusal> refusals,
+            List<StuckTransactions.Wait> waits,
+            HostFacts host,
+            @Nullable List<String> failures) {
+        this(
+                node,
+                state,
+                uptimeSeconds,
+                troubles,
+                replicas,
+                symptoms,
+                refusals,
+                waits,
+                host,
+                failures,
+                List.of());
+    }
+
+    /// A peer that the node reaches only through another node.
+    ///
+    /// @param millis for how long
+    public record RelayedPeer(long peer, long relay, long millis) {}
+
     /// A replica on the node.
     ///
     /// @param voters nodes, according to its log

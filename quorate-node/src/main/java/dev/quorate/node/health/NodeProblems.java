@@ -23,6 +23,9 @@ final class NodeProblems {
     /// Longer than a node needs to link to all others after its start.
     private static final long LINK_MILLIS = 10_000;
 
+    /// Longer than a relay is used when it has merely answered before the link was up.
+    private static final long RELAYED_MILLIS = 5_000;
+
     /// A burst of writes may stall the store for a shorter time.
     private static final long STALLED_MILLIS = 10_000;
 
@@ -66,6 +69,7 @@ final class NodeProblems {
                     .forEach((service, level) ->
                             all.add(serviceMemory(report.id(), service, level)));
             addFailures(report, all);
+            addRelays(evidence, report, all);
             if (report.host().stalledMillis() >= STALLED_MILLIS) {
                 all.add(stall(report));
             }
@@ -131,6 +135,27 @@ final class NodeProblems {
                                             free / 1e9),
                                     "Free some space, or enlarge the disk.")
                             .criticalIf(free < FREE_BYTES_MIN / 10));
+        }
+    }
+
+    private static void addRelays(Evidence evidence, HealthReport report, List<Problem> all) {
+        for (HealthReport.RelayedPeer one :
+                Objects.requireNonNullElse(report.relays(), List.<HealthReport.RelayedPeer>of())) {
+            if (one.millis() >= RELAYED_MILLIS) {
+                all.add(
+                        Kind.LINK_DOWN
+                                .warning(
+                                        report.id(),
+                                        "The link from %s to %s is down; its traffic is relayed through %s."
+                                                .formatted(
+                                                        report.id(),
+                                                        new NodeId(one.peer()),
+                                                        new NodeId(one.relay())),
+                                        "Check the network and the firewall between their link"
+                                            + " addresses. Until then, no snapshot can be copied"
+                                            + " between them.")
+                                .begunAt(evidence.ago(one.millis())));
+            }
         }
     }
 

@@ -39,6 +39,7 @@ class ProblemRulesTest {
         final List<Symptoms.Lasting> symptoms = new ArrayList<>();
         List<HealthReport.Replica> replicas = List.of();
         List<HealthReport.Refusal> refusals = List.of();
+        List<HealthReport.RelayedPeer> relays = List.of();
         List<HostFacts.Expiry> certificates = List.of();
         List<HostFacts.Guard> security = List.of();
         HostFacts.Jobs jobs = HostFacts.Jobs.NONE;
@@ -65,7 +66,8 @@ class ProblemRulesTest {
                     refusals,
                     List.of(),
                     new HostFacts("1.0", -1, stalledMillis, certificates, security, jobs),
-                    /* failures= */ null);
+                    /* failures= */ null,
+                    relays);
         }
     }
 
@@ -115,6 +117,17 @@ class ProblemRulesTest {
         first.uptimeSeconds = 3;
 
         assertThat(only(Kind.VSHARDS_UNSERVED).vshards().size()).isEqualTo(1_024);
+    }
+
+    @Test
+    void aRelayedLinkIsNamedWithItsRelayAlsoByOtherNodes() {
+        second.relays = List.of(new HealthReport.RelayedPeer(3, 1, 3_000));
+        assertThat(problems()).isEmpty();
+
+        second.relays = List.of(new HealthReport.RelayedPeer(3, 1, 5_000));
+
+        assertThat(only(Kind.LINK_DOWN).sentence())
+                .isEqualTo("The link from n2 to n3 is down; its traffic is relayed through n1.");
     }
 
     @Test

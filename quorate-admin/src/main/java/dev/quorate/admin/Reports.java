@@ -181,6 +181,9 @@ final class Reports {
     /// The state of a link for people. Its breaker still counts a link as reachable just after it
     /// was lost, because it dials again at once; people should see it as unreachable.
     private static String reach(LinkStats link) {
+        if (link.detour() != null) {
+            return "relayed";
+        }
         return switch (link.breaker()) {
             case REACHABLE -> link.up() ? "reachable" : "unreachable";
             case UNREACHABLE -> "unreachable";

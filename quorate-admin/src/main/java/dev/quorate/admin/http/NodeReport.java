@@ -48,7 +48,7 @@ public record NodeReport(
 
     /// The reporting node's link to another one. Counts are since it started.
     ///
-    /// @param reach `reachable`, `unreachable` or `probing`
+    /// @param reach `reachable`, `relayed`, `unreachable` or `probing`
     /// @param protocol version used on the link; 0 while it is down
     /// @param rttMicros last measured round trip; 0 before the first measurement
     /// @param queuedBytes bytes that wait for the transport

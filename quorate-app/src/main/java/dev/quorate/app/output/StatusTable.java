@@ -67,7 +67,7 @@ public final class StatusTable {
             rows.add(
                     List.of(
                             Long.toString(link.peer()),
-                            link.up() ? "up" : link.reach(),
+                            link.up() && !link.reach().equals("relayed") ? "up" : link.reach(),
                             String.format(Locale.ROOT, "%.2f", link.rttMicros() / 1000.0),
                             Long.toString(link.bytesOut()),
                             Long.toString(link.bytesIn()),

@@ -30,6 +30,9 @@ module dev.quorate.node {
             quorate.app;
     exports dev.quorate.node.memory to
             dev.quorate.sim;
+    exports dev.quorate.node.peer to
+            dev.quorate.admin,
+            quorate.app;
     exports dev.quorate.node.query to
             dev.quorate.sim;
     exports dev.quorate.node.recovery to

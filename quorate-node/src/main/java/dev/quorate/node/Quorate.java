@@ -70,6 +70,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private static final String SINGLE_SEGMENT = "16MiB";
 
     private final NodeParts parts;
+    private final QuorateConfig config;
     private final RequestGateway gateway;
     private final Shards shards;
     private final Coordination coordination;
@@ -80,7 +81,8 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final ClusterMetadata metadata;
     private final HealthMonitor health;
 
-    private Quorate(NodeParts parts, StateMachineFactory factory) {
+    private Quorate(QuorateConfig config, NodeParts parts, StateMachineFactory factory) {
+        this.config = config;
         this.parts = parts;
         coordination = new Coordination(parts.groupZero(), parts.boot(), parts.groupZero());
         leases = new Leases(parts.groupZero(), parts.boot());
@@ -139,7 +141,7 @@ public final class Quorate implements Cluster, AutoCloseable {
             StateMachineFactory factory,
             SnapshotTransfer transfer,
             Network network) {
-        return new Quorate(NodeParts.start(config, factory, transfer, network), factory);
+        return new Quorate(config, NodeParts.start(config, factory, transfer, network), factory);
     }
 
     /// Starts a single-node cluster with its data in `directory`; founds it if the directory is
@@ -442,6 +444,20 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// The address that this node's links listen on; unresolved on a node without links.
     public InetSocketAddress linksAddress() {
         return parts.links().localAddress();
+    }
+
+    /// The port from which peers fetch snapshots; 0 on a node without links.
+    ///
+    /// @hidden
+    public int snapshotPort() {
+        return parts.links().bulkPort();
+    }
+
+    /// The configuration with which the node was started.
+    ///
+    /// @hidden
+    public QuorateConfig config() {
+        return config;
     }
 
     /// Certificates, join tokens and revocations; null on a node without links.

@@ -81,6 +81,11 @@ public interface Links extends AutoCloseable {
     /// Transfers of data that is too large for frames, on separate connections.
     BulkLinks bulk();
 
+    /// The port on which this node serves bulk transfers; 0 if it serves none.
+    default int bulkPort() {
+        return 0;
+    }
+
     /// The event loop of all links, if they share one because this machine has few processors. A
     /// node should use it for other short tasks too: what a task sends is then sent by the same
     /// thread. Ends with the links. Null if there are several, or none.

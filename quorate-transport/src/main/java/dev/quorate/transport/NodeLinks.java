@@ -124,6 +124,11 @@ final class NodeLinks implements Links {
     }
 
     @Override
+    public int bulkPort() {
+        return bulk.port();
+    }
+
+    @Override
     public @Nullable SharedLoop sharedLoop() {
         return sharedLoop;
     }

@@ -40,6 +40,7 @@ public final class LoadMeter {
     private final Totals reads = new Totals();
     private long sinceNanos;
     private long reports;
+    private long metadataTerm;
     private Map<GroupId, Long> workedBefore = Map.of();
     private NodeDurations.Histogram forcesBefore = new NodeDurations.Histogram(List.of(), 0);
 
@@ -95,7 +96,8 @@ public final class LoadMeter {
                         machines.workedNanos(),
                         forces.histogram());
         if (measured != null) {
-            if (reports++ % SIZES_EVERY == 0) {
+            ClusterView.Group metadata = view.group(GroupId.METADATA);
+            if (areSizesDue(metadata == null || metadata.leader() == null ? 0 : metadata.term())) {
                 machines.sizes().ask(view);
             }
             reactor.post(
@@ -106,6 +108,18 @@ public final class LoadMeter {
                                     measured.forceMicros(),
                                     machines.sizes().take())));
         }
+    }
+
+    /// Whether to measure the sizes at this report: once a minute, and for a new leader of group 0,
+    /// which has none.
+    ///
+    /// @param term of the leader of group 0; 0 if none is known
+    boolean areSizesDue(long term) {
+        if (term != metadataTerm) {
+            metadataTerm = term;
+            reports = 0;
+        }
+        return reports++ % SIZES_EVERY == 0;
     }
 
     /// The load since the last report; null if none is due.

@@ -9,6 +9,7 @@ import dev.quorate.types.VShardId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A node's load, as it is reported every few seconds.
@@ -57,5 +58,14 @@ class LoadMeterTest {
         NodeLoad idle = due(20 * SECOND, Map.of(G2, SECOND), 3);
         assertThat(idle.vshards()).isEmpty();
         assertThat(idle.groups()).containsExactly(new NodeLoad.Group(G2, 0, 0));
+    }
+
+    @Test
+    void sizesAreMeasuredOnceAMinuteAndForANewLeaderOfGroupZero() {
+        LoadMeter sized = new LoadMeter(0);
+        assertThat(IntStream.range(0, 14).filter(_ -> sized.areSizesDue(1))).containsExactly(0, 12);
+
+        assertThat(sized.areSizesDue(2)).isTrue();
+        assertThat(sized.areSizesDue(2)).isFalse();
     }
 }

@@ -13,10 +13,17 @@ module dev.quorate.admin {
     requires io.netty.transport;
     requires java.net.http;
     requires jdk.management;
+    requires jdk.net;
     requires org.slf4j;
 
     exports dev.quorate.admin;
     exports dev.quorate.admin.backup to
+            com.fasterxml.jackson.databind,
+            quorate.app;
+    exports dev.quorate.admin.doctor to
+            com.fasterxml.jackson.databind,
+            quorate.app;
+    exports dev.quorate.admin.events to
             com.fasterxml.jackson.databind,
             quorate.app;
     exports dev.quorate.admin.files to

@@ -4,11 +4,12 @@ import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.admin.backup.BackupProgress;
 import dev.quorate.admin.metrics.DiskUsage;
+import dev.quorate.admin.metrics.ResourceUsage;
 import dev.quorate.node.health.HostFacts;
 import java.nio.file.Path;
 
 /// What the admin interface adds to the health report of its node.
-record AdminFacts(Path directory, BackupJobs backups, ClientListener clients)
+record AdminFacts(Path directory, BackupJobs backups, ClientListener clients, ResourceUsage usage)
         implements HostFacts.Source {
     @Override
     public HostFacts facts() {
@@ -18,11 +19,13 @@ record AdminFacts(Path directory, BackupJobs backups, ClientListener clients)
                 clients.stalledMillis(),
                 clients.certificates(),
                 clients.security(),
-                jobs());
+                jobs(),
+                usage.resources(directory));
     }
 
     @Override
     public HostFacts.Jobs jobs() {
+        usage.sample(); // this is the only call that comes each second
         BackupProgress last = backups.progress();
         ArchiveProgress archive = last.archive();
         return new HostFacts.Jobs(

@@ -1,6 +1,8 @@
 package dev.quorate.admin;
 
 import dev.quorate.admin.backup.BackupJobs;
+import dev.quorate.admin.doctor.Examiner;
+import dev.quorate.admin.events.EventRecorder;
 import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.AdminAccess;
 import dev.quorate.admin.http.AdminPeers;
@@ -14,6 +16,8 @@ import dev.quorate.admin.http.ClusterBackupsService;
 import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.Diagnostics;
 import dev.quorate.admin.http.DiagnosticsDocument;
+import dev.quorate.admin.http.DoctorService;
+import dev.quorate.admin.http.EventsService;
 import dev.quorate.admin.http.ForwardingService;
 import dev.quorate.admin.http.GroupsService;
 import dev.quorate.admin.http.HistoryService;
@@ -32,6 +36,7 @@ import dev.quorate.admin.http.VShardsDocument;
 import dev.quorate.admin.metrics.BoundMeters;
 import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.admin.metrics.MetricsText;
+import dev.quorate.admin.metrics.ResourceUsage;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
@@ -58,13 +63,16 @@ public final class NodeAdmin implements AutoCloseable {
     private final BoundMeters meters;
     private final AdminPeers peers;
     private final HistoryService history;
+    private final EventRecorder events;
 
     private NodeAdmin(
             AdminServer server,
             BackupJobs backups,
             BoundMeters meters,
             AdminPeers peers,
-            HistoryService history) {
+            HistoryService history,
+            EventRecorder events) {
+        this.events = events;
         this.peers = peers;
         this.history = history;
         this.meters = meters;
@@ -100,7 +108,7 @@ public final class NodeAdmin implements AutoCloseable {
         AdminToken token = AdminToken.openOrCreate(directory);
         AdminUsers users = new AdminUsers(new ClusterSettingsStore(node.settings()));
         BackupJobs backups = new BackupJobs(node, FileErrors::sentence, directory);
-        node.health().host(new AdminFacts(directory, backups, clients));
+        node.health().host(new AdminFacts(directory, backups, clients, new ResourceUsage()));
         NodeViews views = new NodeViews(node, directory, backups, clients);
         AdminRoutes routes =
                 new AdminRoutes(
@@ -117,15 +125,31 @@ public final class NodeAdmin implements AutoCloseable {
                         new QueriesService(node));
         AdminPeers peers = new AdminPeers(node);
         HistoryService history = new HistoryService(node, peers);
+        DoctorService doctor =
+                new DoctorService(node, peers, new Examiner(node.config(), node.linksAddress()));
+        doctor.start();
+        EventRecorder events = EventRecorder.start(node, directory, BuildVersion.current(), doctor);
         HttpService own =
-                rules -> rules.register(routes, history, new ClusterBackupsService(node, peers));
+                rules ->
+                        rules.register(
+                                routes,
+                                history,
+                                doctor,
+                                new EventsService(self, events::latest, peers),
+                                new ClusterBackupsService(node, peers));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);
-        AdminServer server = AdminServer.start(address, secure, all, new AdminAccess(token, users));
+        AdminServer server;
+        try {
+            server = AdminServer.start(address, secure, all, new AdminAccess(token, users));
+        } catch (RuntimeException failure) {
+            events.close();
+            throw failure;
+        }
         views.url = server.url();
         views.update(new ProblemList(List.of(), 0, List.of())); // starts the timers
         history.start();
         peers.serve(own);
-        return new NodeAdmin(server, backups, views.meters, peers, history);
+        return new NodeAdmin(server, backups, views.meters, peers, history, events);
     }
 
     /// The address, such as `http://127.0.0.1:8081`.
@@ -138,6 +162,7 @@ public final class NodeAdmin implements AutoCloseable {
         server.close();
         peers.close();
         history.close();
+        events.close();
         backups.close();
         meters.close();
     }

@@ -7,6 +7,7 @@ import dev.quorate.app.cli.CompletionCommand;
 import dev.quorate.app.cli.ConfigCommand;
 import dev.quorate.app.cli.DebugCommand;
 import dev.quorate.app.cli.DevCommand;
+import dev.quorate.app.cli.DoctorCommand;
 import dev.quorate.app.cli.DrainCommand;
 import dev.quorate.app.cli.ExportCommand;
 import dev.quorate.app.cli.GroupsCommand;
@@ -73,6 +74,7 @@ public final class Main implements Runnable {
                     StartCommand.class,
                     StatusCommand.class,
                     HealthCommand.class,
+                    DoctorCommand.class,
                     CheckCommand.class,
                     TransferCommand.class,
                     NodesCommand.class,

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.events.ClusterEvent;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.EventsService;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.admin.http.TransactionsDocument;
@@ -18,6 +20,7 @@ import dev.quorate.app.cluster.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +76,7 @@ class ConsoleIT {
             assertThat(browser.log()).isEmpty();
             verifySlowLog(ready);
             verifyDeadNode(ready);
+            verifyEvents();
             assertThat(browser.log()).allMatch(line -> line.contains("Failed to load resource"));
         }
     }
@@ -109,6 +113,16 @@ class ConsoleIT {
         assertThat(count("#map .leaderless")).isZero();
         assertThat(count("#nodes tbody tr")).isEqualTo(3);
         assertThat(count("#groups tbody tr")).isEqualTo(5);
+        await().atMost(Clusters.READY)
+                .untilAsserted(() -> {
+                    assertThat(text("#figures")).containsPattern("Data, one copy[0-9]");
+                    assertThat(text("#nodes tbody tr"))
+                            .as("disk, CPU, memory, uptime, version")
+                            .containsPattern(
+                                    "iB of .*iB[0-9.]+ of [0-9.,]+ .iB of .*iB[0-9]+"
+                                            + " (s|min)[0-9a-z]");
+                });
+        assertThat(count("#events tbody tr")).isBetween(1, 10);
         verifyLayout("cluster");
     }
 
@@ -216,6 +230,34 @@ class ConsoleIT {
         verifyLayout("dead-cluster");
         visit("nodes/3", "#links", "not reachable");
         verifyLayout("dead-node");
+    }
+
+    /// A problem may quote an application's exception, so the page also gets one with markup.
+    private void verifyEvents() throws IOException {
+        visit("events", "#events", "Node 3 is down");
+        awaitText("#events", "problem began");
+        assertThat(text("#events"))
+                .contains("Node 1 started", "became the leader of", "Without n3");
+        verifyLayout("events");
+        browser.run(
+                """
+                const real = window.fetch;
+                window.fetch = async (path, options) =>
+                  path.startsWith('v1/events') ? Response.json(%s) : real(path, options);
+                """
+                        .formatted(
+                                ReportJson.write(
+                                        new EventsService.EventsDocument(
+                                                List.of(
+                                                        new ClusterEvent(
+                                                                Instant.EPOCH.toString(),
+                                                                MARKUP,
+                                                                MARKUP,
+                                                                "`" + MARKUP + "` " + MARKUP,
+                                                                List.of(1L))),
+                                                List.of()))));
+        awaitText("#events", MARKUP + " " + MARKUP);
+        verifyLayout("events-markup");
     }
 
     private void verifyLayout(String page) throws IOException {

@@ -7,6 +7,7 @@ import static dev.quorate.admin.http.AdminRoute.get;
 import static dev.quorate.admin.http.AdminRoute.post;
 
 import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.admin.doctor.Examination;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.CaSource;
 import dev.quorate.admin.http.AdminRequests.CheckSelection;
@@ -87,6 +88,38 @@ public final class AdminApi {
                     VIEWER,
                     ProblemsDocument.class,
                     "Problems of the whole cluster, with remedies");
+    public static final AdminRoute<NoFields, EventsService.EventsDocument> EVENTS =
+            get(
+                            "/v1/events",
+                            VIEWER,
+                            EventsService.EventsDocument.class,
+                            "Latest elections, changes of nodes and problems of the whole cluster")
+                    .parameter(
+                            "limit",
+                            "query",
+                            "integer",
+                            "number of events, at most 1000; 200 if absent");
+
+    public static final AdminRoute<NoFields, EventsService.EventsDocument> OWN_EVENTS =
+            get(
+                            "/v1/events/own",
+                            VIEWER,
+                            EventsService.EventsDocument.class,
+                            "Latest events that the node has recorded itself")
+                    .parameter(
+                            "limit",
+                            "query",
+                            "integer",
+                            "number of events, at most 1000; 200 if absent");
+
+    public static final AdminRoute<NoFields, Examination> DOCTOR =
+            get(
+                    "/v1/doctor",
+                    OPERATOR,
+                    Examination.class,
+                    "Measures the node's disk, limits and paths to the other nodes; takes some"
+                            + " seconds");
+
     public static final AdminRoute<NoFields, VShardsDocument> VSHARDS =
             get("/v1/vshards", VIEWER, VShardsDocument.class, "Group of each vShard");
     public static final AdminRoute<NoFields, TransactionsDocument> TRANSACTIONS =

@@ -23,6 +23,7 @@ final class ConsoleFiles implements HttpService {
                     "backups",
                     "charts",
                     "dom",
+                    "events",
                     "format",
                     "group",
                     "map",

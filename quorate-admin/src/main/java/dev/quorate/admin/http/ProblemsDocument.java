@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The problems of the whole cluster: the document at `/v1/problems`.
 ///
@@ -38,6 +39,7 @@ public record ProblemsDocument(
     /// @param diskFreeBytes -1 on such a node
     /// @param certificateEnds when the certificate of its links expires, in ISO 8601
     /// @param replicas number of groups that it hosts
+    /// @param resources null on such a node, and from older releases
     public record AnsweringNode(
             long id,
             String state,
@@ -46,7 +48,30 @@ public record ProblemsDocument(
             long diskFreeBytes,
             String certificateEnds,
             int replicas,
-            long leads) {}
+            long leads,
+            HostFacts.@Nullable Resources resources) {
+        /// A node without resources.
+        public AnsweringNode(
+                long id,
+                String state,
+                String build,
+                long uptimeSeconds,
+                long diskFreeBytes,
+                String certificateEnds,
+                int replicas,
+                long leads) {
+            this(
+                    id,
+                    state,
+                    build,
+                    uptimeSeconds,
+                    diskFreeBytes,
+                    certificateEnds,
+                    replicas,
+                    leads,
+                    null);
+        }
+    }
 
     /// The document of a list.
     public static ProblemsDocument of(ProblemList list) {
@@ -84,6 +109,7 @@ public record ProblemsDocument(
                         .findFirst()
                         .orElse(""),
                 report.replicas().size(),
-                report.replicas().stream().filter(HealthReport.Replica::leads).count());
+                report.replicas().stream().filter(HealthReport.Replica::leads).count(),
+                report.host().resources());
     }
 }

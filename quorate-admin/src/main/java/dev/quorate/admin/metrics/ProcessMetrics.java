@@ -3,19 +3,14 @@ package dev.quorate.admin.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /// Metrics of the process and of Java, under the names that Prometheus's client libraries use.
 final class ProcessMetrics {
@@ -105,13 +100,8 @@ final class ProcessMetrics {
     }
 
     private static List<Sample> resident() {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .map(line -> Sample.of(Long.parseLong(line.replaceAll("[^0-9]", "")) << 10))
-                    .toList();
-        } catch (IOException | UncheckedIOException _) {
-            return List.of();
-        }
+        long bytes = ResourceUsage.residentBytes();
+        return bytes < 0 ? List.of() : List.of(Sample.of(bytes));
     }
 
     private static List<Sample> collections() {

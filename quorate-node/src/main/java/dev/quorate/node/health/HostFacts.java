@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What the program around a node adds to its [HealthReport].
 ///
@@ -11,15 +12,41 @@ import java.util.stream.Stream;
 /// @param diskFreeBytes -1 if it is not known
 /// @param stalledMillis how long writes to the store have waited in the current series of stalls
 /// @param security settings that should be equal on all nodes that have them; never a secret
+/// @param resources null without an admin interface, and from older releases
 public record HostFacts(
         String build,
         long diskFreeBytes,
         long stalledMillis,
         List<Expiry> certificates,
         List<Guard> security,
-        Jobs jobs) {
+        Jobs jobs,
+        @Nullable Resources resources) {
     /// Of a node without an admin interface.
     public static final HostFacts NONE = new HostFacts("", -1, 0, List.of(), List.of(), Jobs.NONE);
+
+    /// Facts without resources.
+    public HostFacts(
+            String build,
+            long diskFreeBytes,
+            long stalledMillis,
+            List<Expiry> certificates,
+            List<Guard> security,
+            Jobs jobs) {
+        this(build, diskFreeBytes, stalledMillis, certificates, security, jobs, null);
+    }
+
+    /// What the node's process uses, and what its machine or container has. A number is -1 if it is
+    /// not known.
+    ///
+    /// @param diskBytes size of the file system with the node's directory
+    /// @param cpuPercent recent CPU time of the process; 100 is one processor
+    /// @param residentBytes memory of the process
+    public record Resources(
+            long diskBytes,
+            long cpuPercent,
+            int processors,
+            long residentBytes,
+            long memoryBytes) {}
 
     /// The end of a certificate, in seconds since the epoch.
     ///
@@ -75,6 +102,7 @@ public record HostFacts(
                 stalledMillis,
                 Stream.concat(further.stream(), certificates.stream()).toList(),
                 security,
-                jobs);
+                jobs,
+                resources);
     }
 }

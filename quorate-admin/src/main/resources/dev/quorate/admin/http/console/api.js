@@ -45,13 +45,13 @@ export async function readHistory() {
   return Object.assign(history, {unanswered: news.unanswered, stepSeconds: news.step_seconds});
 }
 
-/** What every page needs. Without the list of problems, `problems` is null. */
+/** What every page needs. Without the list of problems, `problems` is null and `reports` is empty. */
 export async function readCluster() {
   const [status, members, found] = await Promise.all([
     json('v1/status'), json('v1/nodes'), json('v1/problems').catch(() => null)]);
   const nodes = members.nodes.filter(one => one.state !== 'decommissioned');
   const up = new Set(nodes.filter(one => one.link_up && !['dead', 'left'].includes(one.reach)).map(one => one.id));
-  return {status, nodes, up, problems: found?.problems ?? null};
+  return {status, nodes, up, problems: found?.problems ?? null, reports: new Map(found?.nodes.map(one => [one.id, one]))};
 }
 
 /** The groups with their vShards and loads, the moves, and the decisions. */

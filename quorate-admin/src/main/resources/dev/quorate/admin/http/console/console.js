@@ -3,6 +3,7 @@ import {activityPage} from './console/activity.js';
 import {readCluster} from './console/api.js';
 import {backupsPage} from './console/backups.js';
 import {update} from './console/dom.js';
+import {eventsPage} from './console/events.js';
 import {groupPage} from './console/group.js';
 import {nodePage} from './console/node.js';
 import {overviewPage} from './console/overview.js';
@@ -11,7 +12,7 @@ import {rereadSlowLog, slowLogPage} from './console/slowlog.js';
 const PERIOD_MS = 3000;
 const PAGES = new Map([
   ['nodes', nodePage], ['groups', groupPage], ['activity', activityPage],
-  ['slowlog', slowLogPage], ['backups', backupsPage]]);
+  ['events', eventsPage], ['slowlog', slowLogPage], ['backups', backupsPage]]);
 
 const byId = id => document.getElementById(id);
 const main = document.querySelector('main');

@@ -5,12 +5,12 @@ import {NONE, age, bytes, millis, number, ranges, time} from './format.js';
 const DECISIONS_SHOWN = 20;
 
 /** Text in which parts between backticks are commands. */
-const withCode = text => text.split('`').map((part, i) => (i % 2 === 1 ? element('code', {}, part) : part));
+export const withCode = text => text.split('`').map((part, i) => (i % 2 === 1 ? element('code', {}, part) : part));
 
 const concerns = (problem, name) => problem.subject.split(' ').includes(name);
 
 /** Links to the nodes and groups in a subject such as `g1 g3`. */
-const subjectLinks = subject => [...subject.matchAll(/\b([ng])(\d+)\b/g)]
+export const subjectLinks = subject => [...subject.matchAll(/\b([ng])(\d+)\b/g)]
   .map(([, kind, id]) => (kind === 'n' ? nodeLink(id) : groupLink(id)));
 
 /** The problems of the cluster, critical ones first; or only those of a subject such as `n2`. */

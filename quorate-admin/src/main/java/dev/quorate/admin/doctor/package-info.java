@@ -1,0 +1,6 @@
+/// The measurements of `quorate doctor` on one machine, and the rules that derive findings from
+/// those of all machines (ADR 78).
+@NullMarked
+package dev.quorate.admin.doctor;
+
+import org.jspecify.annotations.NullMarked;

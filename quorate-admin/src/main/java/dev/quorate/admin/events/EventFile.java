@@ -1,0 +1,75 @@
+package dev.quorate.admin.events;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The file `events` of a node: one JSON object on each line. It is replaced as a whole, so a crash
+/// or a full disk leaves the previous list.
+record EventFile(Path file) implements EventLog.Storage {
+    private static final int BYTES_MAX = 8 << 20;
+
+    private static final ObjectMapper JSON =
+            JsonMapper.builder()
+                    .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .build();
+
+    @Override
+    public List<ClusterEvent> load() throws IOException {
+        String text;
+        try (InputStream in = Files.newInputStream(file)) {
+            text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException _) {
+            return List.of();
+        }
+        List<ClusterEvent> events = new ArrayList<>();
+        for (String line : text.lines().filter(one -> one.startsWith("{")).toList()) {
+            try {
+                events.add(JSON.readValue(line, ClusterEvent.class));
+            } catch (IOException _) {
+                // a damaged line costs one event
+            }
+        }
+        return events;
+    }
+
+    @Override
+    public void save(List<ClusterEvent> events) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (ClusterEvent event : events) {
+            text.append(JSON.writeValueAsString(event)).append('\n');
+        }
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
+        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            try (FileChannel out =
+                    FileChannel.open(
+                            fresh,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.TRUNCATE_EXISTING)) {
+                while (bytes.hasRemaining()) {
+                    out.write(bytes);
+                }
+                out.force(false);
+            }
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// `quorate doctor` on machines whose nodes do not run, and its output (ADR 78).
+@NullMarked
+package dev.quorate.app.doctor;
+
+import org.jspecify.annotations.NullMarked;

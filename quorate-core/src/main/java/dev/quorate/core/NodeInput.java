@@ -308,7 +308,8 @@ public sealed interface NodeInput {
         /// This node's own replica answers the read, whatever its role: it asks the leader for the
         /// index that it must have applied first.
         HERE,
-        /// Like [#HERE] while this node's replica is current; otherwise like [#FORWARD].
+        /// Like [#HERE] while this node's replica is current and not slow; otherwise like
+        /// [#FORWARD].
         NEAREST,
     }
 }

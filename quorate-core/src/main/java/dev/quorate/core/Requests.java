@@ -249,7 +249,9 @@ final class Requests {
     private static boolean mayReadHere(Request request, GroupReplica group) {
         return request.kind() == Kind.READ
                 && (request.reach() == Reach.HERE
-                        || (request.reach() == Reach.NEAREST && group.isCurrent()))
+                        || (request.reach() == Reach.NEAREST
+                                && group.isCurrent()
+                                && !group.raft().isSlow()))
                 && group.leader() != null
                 && !(request.level() instanceof ReadLevel.Snapshot);
     }
@@ -313,7 +315,10 @@ final class Requests {
                 && rejected.code() == Code.NOT_LEADER) {
             request.parked(turn.now().nanos());
             NodeId leader = rejected.leader();
-            if (leader != null && !leader.equals(from)) {
+            GroupReplica here = directory.hosted(request.group());
+            if (here != null && here.raft().isLeader()) {
+                reroutes.add(request); // this node was elected while the request was there
+            } else if (leader != null && !leader.equals(from)) {
                 redirect(request, leader);
             }
         } else {

@@ -322,6 +322,7 @@ final class HeartbeatRounds {
         boolean healthy =
                 better != null
                         && replica.configuration().isVoter(better.id())
+                        && !better.waitsForSnapshot()
                         && now.nanos() - better.heardNanos() <= 2 * interval
                         && log.lastIndex() - better.matchIndex() <= PreferredLeader.LAG_MAX;
         if (preferredLeader.beat(now.nanos(), replica.term(), replica.preferred(), healthy)

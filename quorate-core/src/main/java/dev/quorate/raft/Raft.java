@@ -182,6 +182,11 @@ public final class Raft {
         return replica.stalls().isStalled();
     }
 
+    /// Whether the disk or the state machine has been slow lately.
+    public boolean isSlow() {
+        return replica.stalls().isSlow();
+    }
+
     /// Whether the state machine has been working on one batch for seconds.
     public boolean isApplyStalled() {
         return replica.stalls().isApplyStalled();

@@ -75,7 +75,7 @@ hang_disk() {
     await "writes before the fault" writes 1 2 3
     touch hold-1
     await "writes resume beside a hung fsync" writes 2
-    await "writes through all nodes" writes 1 3
+    await "writes through the third node" writes 3
     await "node 1 is not ready" probe 1 ready 503
     await "node 1 is not live" probe 1 live 503
     await "the watchdog gets no ping" misses_pings

@@ -338,6 +338,7 @@ public final class Raft {
             case RaftInput.SnapshotRestored(long index) -> installer.restored(index);
             case RaftInput.SnapshotNotRestored() -> installer.notRestored(now, out);
             case RaftInput.Compact() -> replica.compactHard(out);
+            case RaftInput.Trim(long unwantedIndex) -> replica.trim(unwantedIndex, out);
             case RaftInput.EvictEntries(long bytesMax) ->
                     replica.log().evict(replica.applyLimit(), bytesMax);
             case RaftInput.Clock clock -> replica.clock(clock);

@@ -122,6 +122,12 @@ public sealed interface RaftInput {
     /// The journal exceeds its target size: compact the log as far as possible.
     record Compact() implements RaftInput {}
 
+    /// The disk is short of space: compact the log as far as no follower needs it, however few
+    /// entries that removes.
+    ///
+    /// @param unwantedIndex entries up to here are not kept for followers
+    record Trim(long unwantedIndex) implements RaftInput {}
+
     /// The logs of the node use too much memory: evict entries that are committed and durable.
     ///
     /// @param bytesMax size of the entries that this log may keep in memory

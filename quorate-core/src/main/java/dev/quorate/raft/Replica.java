@@ -422,6 +422,12 @@ final class Replica {
         }
     }
 
+    /// See [RaftInput.Trim].
+    void trim(long unwantedIndex, Effects out) {
+        compactableTo(unwantedIndex);
+        compactTo(Math.min(compactableIndex, applier.durablyApplied()) - 1, out);
+    }
+
     /// Compacts all entries that this replica does not need itself, also if they are few: they may
     /// be large. Followers that need them will fetch a snapshot.
     void compactHard(Effects out) {

@@ -34,6 +34,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"service-memory"}) > 0
         for: 1m
         annotations: {summary: "A service approaches or exceeds its memory budget: run quorate health"}
+      - alert: QuorateDiskFull
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"disk-full"}) > 0
+        for: 1m
+        annotations: {summary: "A disk is full, and writes may be refused: run quorate health"}
       - alert: QuorateBackups
         expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
         for: 5m

@@ -5,6 +5,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Opens the state machine of each group that a node hosts.
 @FunctionalInterface
@@ -35,6 +36,12 @@ public interface StateMachineFactory {
     /// data.
     default List<Long> storedBytes(GroupId group, List<VShardId> vshards) {
         return List.of();
+    }
+
+    /// Lets the node keep the setting `disk.reserve` free. Without it, all commands are accepted
+    /// until the disk is full, and none after that. Called once.
+    default Optional<ReserveUser> reserveUser() {
+        return Optional.empty();
     }
 
     /// Deletes the data of a machine that cannot be opened, so that the next [#open] creates a new

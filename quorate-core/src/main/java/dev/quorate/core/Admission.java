@@ -24,6 +24,12 @@ final class Admission {
     private final Set<GroupId> full = new TreeSet<>();
     private final ResultBudget results = new ResultBudget();
     private Room room = Room.ENOUGH;
+    private @Nullable DiskReserve reserve;
+
+    /// Adds the rules of the disk's reserve.
+    void reserve(DiskReserve ofDisk) {
+        reserve = ofDisk;
+    }
 
     /// The limits on results that are kept for retries.
     ResultBudget results() {
@@ -45,7 +51,9 @@ final class Admission {
 
     /// Whether another node, which has more room, should lead the group.
     boolean isShort(GroupId group) {
-        return room != Room.ENOUGH || full.contains(group);
+        return room != Room.ENOUGH
+                || full.contains(group)
+                || (reserve != null && reserve.isExhausted());
     }
 
     /// Records whether a group exceeds its share of the journal.
@@ -84,6 +92,9 @@ final class Admission {
             return shortage(write.group());
         }
         String shortage = shortage(write.group());
+        if (shortage == null && reserve != null) {
+            shortage = reserve.refusal(write);
+        }
         for (SessionKey key : resultsOf(write)) {
             shortage =
                     shortage == null
@@ -115,6 +126,9 @@ final class Admission {
     /// Whether a message is accepted. Appends for which there is no room are dropped as if lost in
     /// the network; the leader retries.
     boolean takes(PeerMessage.Raft envelope) {
+        if (reserve != null && !reserve.takes(envelope)) {
+            return false;
+        }
         return !(envelope.message() instanceof RaftMessage.AppendRequest append)
                 || append.entries().isEmpty()
                 || (room != Room.NONE && !overShare.contains(envelope.group()));

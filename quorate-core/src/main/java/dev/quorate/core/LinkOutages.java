@@ -38,6 +38,11 @@ public final class LinkOutages {
         }
     }
 
+    /// Whether a node is this one, or has a link to it.
+    boolean reaches(NodeId node) {
+        return node.equals(self) || linked.contains(node);
+    }
+
     /// Adds the missing voters to an error message, if this node reaches no majority of them.
     String explain(String sentence, GroupId group, List<Member> voters) {
         List<NodeId> missing =

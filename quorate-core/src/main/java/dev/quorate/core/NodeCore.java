@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class NodeCore {
     private final NodeTransactions transactions;
     private final Clocks clocks;
     private final LogMemory memory;
+    private final DiskReserve reserve;
     private @Nullable String failed;
     private boolean refusedByPeer;
 
@@ -116,9 +118,31 @@ public final class NodeCore {
                         new NodeTransactions.Parts(
                                 turn, metadata, new Directory(), requests, ownAnswers, check));
         memory = new LogMemory(config, now, turn);
+        reserve = newReserve(reports);
         clocks = new Clocks(config.self(), config.timing().heartbeat().toNanos(), now, turn);
         registry.restore(replicas);
         turn.end();
+    }
+
+    private DiskReserve newReserve(MetadataReports reports) {
+        DiskReserve created =
+                new DiskReserve(
+                        self,
+                        turn,
+                        metadata::view,
+                        outages::reaches,
+                        entry ->
+                                requests.accept(
+                                        null, Requests.NODE_ITSELF, reports.request(entry)));
+        turn.admission().reserve(created);
+        return created;
+    }
+
+    /// Sets the test for commands that may add data
+    /// ([dev.quorate.api.StateMachineFactory#reserveUser]). Called before the first step, if at
+    /// all.
+    public void growingCommands(Predicate<Bytes> mayGrow) {
+        reserve.growth(mayGrow);
     }
 
     /// Sets the function that gives the cluster version from which on a command may be in a log
@@ -311,6 +335,7 @@ public final class NodeCore {
                 registry.step(group, new RaftInput.Compact());
             }
             case NodeInput.JournalPressed() -> registry.compact();
+            case NodeInput.DiskMeasured(var space) -> reserve.measured(space, registry);
             case NodeInput.LoadMeasured(NodeLoad load) -> report(load);
             case NodeInput.TurnedAway(NodeId by, String why) -> refusedByPeer(by, why);
             case NodeInput.JournalFailed(String cause) -> {

@@ -183,6 +183,13 @@ public sealed interface NodeEffect {
     /// by [NodeInput.ApplyFailed] with this cause.
     record Suspend(GroupId group, String cause) implements ForStateMachine {}
 
+    /// Starts to make the applied entries durable before it is time, so that the log can be
+    /// compacted.
+    record FlushState(GroupId group) implements ForStateMachine {}
+
+    /// Returns the space that the journal does not need to the file system.
+    record ShrinkJournal() implements ForJournal {}
+
     /// Takes a snapshot of the state machine for followers to fetch. Completed by
     /// [NodeInput.SnapshotTaken] or [NodeInput.SnapshotFailed].
     record TakeSnapshot(GroupId group) implements ForStateMachine {}

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage;
+import dev.quorate.placement.DiskSpace;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
@@ -240,6 +241,9 @@ public sealed interface NodeInput {
 
     /// The journal exceeds its target size: groups compact their logs.
     record JournalPressed() implements NodeInput {}
+
+    /// The free space of the node's disk. Repeated at least once a second.
+    record DiskMeasured(DiskSpace space) implements NodeInput {}
 
     /// The journal's free space has changed (rule R8).
     record JournalRoom(Room room) implements NodeInput {}

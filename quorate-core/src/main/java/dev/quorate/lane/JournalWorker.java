@@ -1,6 +1,7 @@
 package dev.quorate.lane;
 
 import dev.quorate.core.LostReplica;
+import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Compact;
 import dev.quorate.core.NodeEffect.Create;
 import dev.quorate.core.NodeEffect.Destroy;
@@ -175,6 +176,7 @@ public final class JournalWorker implements LaneWorker<List<ForJournal>> {
                 uncommitted = true;
             }
             case ReadLog read -> reads.add(read);
+            case NodeEffect.ShrinkJournal() -> idleWork |= logs.shrink();
         }
         return bytes;
     }

@@ -77,6 +77,14 @@ public interface LogStore {
     /// load there is no idle time.
     default void prepare() {}
 
+    /// Deletes spare files that are not needed, and lets later work empty mostly obsolete ones
+    /// early.
+    ///
+    /// @return whether [#idle] has something to do
+    default boolean shrink() {
+        return false;
+    }
+
     /// Does one part of the work for idle times.
     ///
     /// @return whether there is more to do

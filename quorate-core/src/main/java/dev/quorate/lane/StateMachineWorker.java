@@ -145,7 +145,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
         ArrayDeque<ForStateMachine> waiting = full.get(effect.group());
         if (waiting != null && !waiting.isEmpty()) {
-            if (effect instanceof Drop) {
+            if (effect instanceof NodeEffect.FlushState) {
+                return; // the retries flush
+            } else if (effect instanceof Drop) {
                 abandon(effect.group(), waiting); // dropping the state may free space
             } else if (!(effect instanceof Query || effect instanceof NodeEffect.Inspect)) {
                 waiting.add(effect);
@@ -167,6 +169,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             case NodeEffect.Inspect request ->
                     inspections.inspect(request, machines.get(request.group()));
             case NodeEffect.Suspend(GroupId group, String cause) -> suspend(group, cause);
+            case NodeEffect.FlushState _ -> flushEarly();
             case TakeSnapshot(GroupId group) -> takeSnapshot(group);
             case Restore(GroupId group, SnapshotMeta meta) -> restore(group, meta);
             case Drop drop -> drop(drop);
@@ -520,6 +523,12 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             prepare();
         }
         return waitNanos;
+    }
+
+    private void flushEarly() {
+        prepare();
+        flush(prepared, OpenMachine::startFlush);
+        prepared = List.of();
     }
 
     private void prepare() {

@@ -1,5 +1,6 @@
 package dev.quorate.placement;
 
+import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 final class NodeInventory {
     private final MetadataView view;
     private final Set<NodeId> present = new HashSet<>();
+    private final Set<NodeId> full = new HashSet<>();
     private final TreeSet<NodeId> usable = new TreeSet<>();
     private final SilentNodes silence;
     private final PlacementConstraints constraints;
@@ -26,6 +28,9 @@ final class NodeInventory {
         this.silence = silence;
         constraints = new PlacementConstraints(view);
         for (NodeInfo node : view.topology().nodes()) {
+            if (new DiskAlerts(view).of(node.id()) != null) {
+                full.add(node.id());
+            }
             if (!silence.lost().contains(node.id()) && !view.isRevoked(node.id())) {
                 present.add(node.id());
                 if (takesReplicas(node.state())) {
@@ -49,9 +54,10 @@ final class NodeInventory {
         return usable.contains(node);
     }
 
-    /// Whether the node may get replicas now: a move to a node that does not answer would not end.
+    /// Whether the node may get replicas now: a move to a node that does not answer, or whose disk
+    /// is full, would not end.
     boolean isTarget(NodeId node) {
-        return isUsable(node) && answers(node);
+        return isUsable(node) && answers(node) && !full.contains(node);
     }
 
     /// Whether the node belongs to the cluster and is neither revoked nor lost.

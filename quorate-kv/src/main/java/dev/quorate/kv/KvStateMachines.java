@@ -1,5 +1,6 @@
 package dev.quorate.kv;
 
+import dev.quorate.api.ReserveUser;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.kv.engine.Engine;
@@ -10,6 +11,7 @@ import dev.quorate.kv.engine.RocksMemory;
 import dev.quorate.kv.engine.ScratchEngine;
 import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.GrowingWrites;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.QueryProvider;
@@ -20,6 +22,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +114,22 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     @Override
     public int versionOf(Bytes command) {
         return DataRequests.versionOf(command);
+    }
+
+    @Override
+    public Optional<ReserveUser> reserveUser() {
+        return Optional.of(
+                new ReserveUser() {
+                    @Override
+                    public boolean mayGrow(Bytes command) {
+                        return GrowingWrites.includes(command);
+                    }
+
+                    @Override
+                    public void reclaimSpace(long freeBytes) {
+                        engineReference.engine().reclaimSpace(freeBytes);
+                    }
+                });
     }
 
     @Override

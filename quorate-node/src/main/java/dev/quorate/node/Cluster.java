@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,12 @@ public interface Cluster {
     /// this version may be proposed at any later time.
     default int version() {
         return ClusterVersion.LATEST;
+    }
+
+    /// Why writes that add data to a vShard are refused for lack of disk space, as a sentence; null
+    /// if they are not.
+    default @Nullable String growthRefusal(VShardId vshard) {
+        return null;
     }
 
     /// Time and timers for code that retries requests to this cluster.

@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.api.ReserveUser;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.NodeCore;
@@ -32,6 +33,7 @@ import dev.quorate.node.peer.PeerBook;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryRuntime;
 import dev.quorate.node.runtime.ApplyLanes;
+import dev.quorate.node.runtime.DiskWatcher;
 import dev.quorate.node.runtime.DurationRecorder;
 import dev.quorate.node.runtime.Lane;
 import dev.quorate.node.runtime.LaneLogger;
@@ -147,6 +149,7 @@ final class NodeParts {
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
         Snapshots snapshots = startSnapshots(start, begun, transfer);
         machines = startMachines(start, begun, factory, snapshots);
+        factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
         serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
         PeerBook peers = new PeerBook(catalog, start.directory(), port);
@@ -203,6 +206,12 @@ final class NodeParts {
                                     ? unchecked
                                     : new IllegalStateException(failure);
                         });
+    }
+
+    private void keepReserve(NodeStart start, NodeCore core, ReserveUser user) {
+        ReserveUser guarded = DiskWatcher.guarded(user, boundary.code());
+        core.growingCommands(guarded::mayGrow);
+        register("disk", start.watchDisk(guarded, mailbox)::close, "machines");
     }
 
     private void registerAppliers() {

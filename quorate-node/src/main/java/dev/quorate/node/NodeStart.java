@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.api.ReserveUser;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.BatchLimits;
@@ -27,6 +28,7 @@ import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
 import dev.quorate.node.query.QueryRuntime;
 import dev.quorate.node.runtime.ApplyLanes;
+import dev.quorate.node.runtime.DiskWatcher;
 import dev.quorate.node.runtime.Mailbox;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.OpenJournal;
@@ -224,6 +226,18 @@ final class NodeStart {
 
     QueryRuntime queries(Links links) {
         return new QueryRuntime(config, directory.spills(), links);
+    }
+
+    /// Starts to measure the file systems of the journal and of the store's usual place.
+    DiskWatcher watchDisk(ReserveUser machines, Mailbox mailbox) {
+        return new DiskWatcher(
+                List.of(
+                        directory.journal(),
+                        config.directory(),
+                        config.directory().resolve("data")),
+                config::diskReserveBytes,
+                machines,
+                mailbox::post);
     }
 
     ServiceMeter serviceMeter() {

@@ -199,6 +199,11 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     @Override
+    public @Nullable String growthRefusal(VShardId vshard) {
+        return parts.groupZero().growthRefusal(vshard);
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }
@@ -231,6 +236,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public int version() {
                 return Quorate.this.version();
+            }
+
+            @Override
+            public @Nullable String growthRefusal(VShardId vshard) {
+                return Quorate.this.growthRefusal(vshard);
             }
 
             @Override

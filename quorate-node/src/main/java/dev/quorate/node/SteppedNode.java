@@ -112,6 +112,11 @@ public final class SteppedNode implements Cluster {
     }
 
     @Override
+    public @Nullable String growthRefusal(VShardId vshard) {
+        return zero.growthRefusal(vshard);
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }
@@ -119,6 +124,12 @@ public final class SteppedNode implements Cluster {
     @Override
     public Scheduler scheduler() {
         return scheduler;
+    }
+
+    /// Reports the state of a link. Without this, the view has no links.
+    public void linkChanged(NodeId peer, boolean up) {
+        tracker.linkChanged(peer, up);
+        tracker.publish();
     }
 
     /// The state of group 0 that this node has applied.

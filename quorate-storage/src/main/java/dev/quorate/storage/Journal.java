@@ -331,6 +331,18 @@ public final class Journal implements LogStore, AutoCloseable {
         }
     }
 
+    @Override
+    public boolean shrink() {
+        requireUsable();
+        try {
+            segments.deleteSurplusSpares();
+        } catch (Disk.StorageFailure e) {
+            throw failed(e);
+        }
+        reclaim.hurry();
+        return reclaim.isDue();
+    }
+
     /// @throws JournalDamaged if an entry is unreadable; the journal stays usable
     @Override
     public List<Entry> read(GroupId group, long fromIndex, int bytesMax) {

@@ -58,6 +58,34 @@ class JournalSpaceTest {
     }
 
     @Test
+    void shrinkingLeavesOneSegmentAndTheSparesThatAreAlwaysKept() {
+        // given many spares, and a recent segment that is hardly needed
+        journal.create(Model.replica(1));
+        for (int i = 1; i <= 78; i++) {
+            journal.append(G1, null, List.of(Model.entry(1, i, PAYLOAD)));
+            journal.commit();
+        }
+        journal.compact(G1, 69, 1, Model.configuration(1));
+        journal.commit();
+        journal.compact(G1, 77, 1, Model.configuration(1));
+        journal.commit();
+        assertThat(journal.totalBytes()).isGreaterThan(4096);
+
+        // when the disk is short of space
+        for (int round = 0; round < 3; round++) {
+            journal.shrink();
+            journal.idle();
+        }
+
+        // then the other files are deleted
+        assertThat(journal.totalBytes()).isEqualTo(4096);
+        assertThat(disk.list().stream().filter(name -> name.endsWith(".spare")))
+                .hasSize(Model.options().sparesKept());
+        crash();
+        assertThat(journal.read(G1, 78, 1 << 20)).hasSize(1);
+    }
+
+    @Test
     void recordsOfALaggingGroupAreCopied() {
         // given a group that was written only at the start
         journal.create(Model.replica(2));

@@ -31,6 +31,9 @@ public interface Engine extends RowSource, AutoCloseable {
         return List.of();
     }
 
+    /// See [dev.quorate.api.ReserveUser#reclaimSpace].
+    default void reclaimSpace(long freeBytes) {}
+
     /// Makes all writes up to number `upTo` durable. Returns immediately if they already are: when
     /// all groups of a node flush, only the first call does any work.
     ///

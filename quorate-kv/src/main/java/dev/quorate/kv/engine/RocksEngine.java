@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Priority;
@@ -58,6 +59,7 @@ public final class RocksEngine implements Engine {
     private final AtomicLong lastLoad = new AtomicLong();
     private final AtomicLong writes = new AtomicLong();
     private final Object flushing = new Object();
+    private final SpaceReclaimer reclaimer = new SpaceReclaimer(this::compact);
     private volatile long flushed;
 
     /// The last write for which a flush was started.
@@ -241,6 +243,11 @@ public final class RocksEngine implements Engine {
             return db.use(open -> {
                 requireKept(set.after());
                 write(open, batch);
+                if (batch.hasDelete()) {
+                    reclaimer.removed();
+                } else {
+                    reclaimer.wrote(set.bytes());
+                }
                 // numbered after the write, so that a flush which includes the number includes the
                 // rows
                 return writes.incrementAndGet();
@@ -363,10 +370,29 @@ public final class RocksEngine implements Engine {
             batch.deleteRange(from.toByteArray(), to.toByteArray());
             return db.use(open -> {
                 write(open, batch);
+                reclaimer.removed();
                 return writes.incrementAndGet();
             });
         } catch (RocksDBException e) {
             throw failure("write to", e);
+        }
+    }
+
+    @Override
+    public void reclaimSpace(long freeBytes) {
+        reclaimer.reclaim(freeBytes);
+    }
+
+    /// Flushes, and merges all levels into the last one, whose other files stay as they are.
+    private void compact(CompactRangeOptions how) {
+        try {
+            db.<@Nullable Void>use(open -> {
+                options.liftRateLimit();
+                open.compactRange(open.getDefaultColumnFamily(), null, null, how);
+                return null;
+            });
+        } catch (RocksDBException e) {
+            throw failure("compact", e);
         }
     }
 
@@ -420,6 +446,7 @@ public final class RocksEngine implements Engine {
 
     @Override
     public void close() {
+        reclaimer.close();
         flusher.close();
         writer.close();
         db.close();

@@ -16,6 +16,7 @@ import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.GrowingWrites;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kv.transaction.ScriptReach;
@@ -149,8 +150,28 @@ public final class ShardRoute {
         return Duration.ofNanos(Math.min(3 * time.toNanos(), busyTime.toNanos()));
     }
 
+    /// The error of a command that may add data while disks are full; otherwise null.
+    public @Nullable Reply growthRefusal(Plan.OnShard plan) {
+        String refusal = null;
+        if (plan instanceof Plan.Write) {
+            refusal = cluster.growthRefusal(KeySlot.vshardOfSlot(plan.slot()));
+        } else if (plan instanceof Plan.Across(SlotRequest request)) {
+            refusal = cluster.growthRefusal(KeySlot.vshardOfSlot(request.slot()));
+            for (VShardId vshard : request.slots().vshards()) {
+                refusal = refusal == null ? cluster.growthRefusal(vshard) : refusal;
+            }
+        }
+        return refusal != null && GrowingWrites.includes(plan.step())
+                ? new Reply.Failure("OOM command not allowed: " + refusal)
+                : null;
+    }
+
     /// Executes a command of any size on the leaders. The future never fails.
     public CompletableFuture<Reply> execute(Plan.OnShard plan) {
+        Reply full = growthRefusal(plan);
+        if (full != null) {
+            return CompletableFuture.completedFuture(full);
+        }
         return orLarge(
                 switch (plan) {
                     case Plan.Write(int slot, KvWrite write) ->

@@ -173,10 +173,13 @@ final class ShardCommands {
             return isWrite || isOrdered;
         }
 
-        /// Applies the present rights of its user. Returns the error if it has lost one.
+        /// Applies the present rights of its user. Returns the error if it has lost one, or if the
+        /// disks have no room for the command. Such a command joins no other one, which would fail
+        /// with it.
         private @Nullable Reply authorize() {
             plan = request.withCurrentRights(plan);
-            return request.revoked();
+            Reply revoked = request.revoked();
+            return revoked == null ? route.growthRefusal(plan) : revoked;
         }
 
         /// Whether it is sent alone, with memory of its own.

@@ -2,6 +2,7 @@ package dev.quorate.node.config;
 
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeConfig.NodeLimits;
+import dev.quorate.placement.DiskSpace;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.storage.JournalOptions;
 import dev.quorate.types.ClusterId;
@@ -497,6 +498,12 @@ public record QuorateConfig(
     /// The budget of all services; empty if it follows from the heap.
     public OptionalLong serviceBytes() {
         return automaticSize(SettingKey.SERVICES_MEMORY);
+    }
+
+    /// The free space that is kept for deleting data, on a file system of this size.
+    public long diskReserveBytes(long totalBytes) {
+        return automaticSize(SettingKey.DISK_RESERVE)
+                .orElse(DiskSpace.automaticReserve(totalBytes, journal.segmentBytes()));
     }
 
     private OptionalLong automaticSize(SettingKey setting) {

@@ -87,6 +87,12 @@ public enum SettingKey {
             SettingType.SIZE,
             "1048576GiB",
             "maximum size of the journal's files, even if the disk has more free space"),
+    DISK_RESERVE(
+            "disk.reserve",
+            SettingType.AUTOMATIC_SIZE,
+            "auto",
+            "free disk space below which writes that add data are refused, so that data can still"
+                + " be deleted; auto for 2GiB, or up to 40 % of a small disk"),
     SNAPSHOTS_BUDGET(
             "snapshots.budget",
             SettingType.SIZE,

@@ -10,16 +10,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The problems of nodes, their links, disks, certificates and settings. Pure.
+/// The problems of nodes, their links, certificates and settings. Pure.
 final class NodeProblems {
-    private static final long FREE_BYTES_MIN = 10_000_000_000L;
-
     /// Longer than a node needs to link to all others after its start.
     private static final long LINK_MILLIS = 10_000;
 
@@ -121,20 +118,6 @@ final class NodeProblems {
                                                 + " addresses.")
                                 .begunAt(evidence.ago(millis)));
             }
-        }
-        long free = report.host().diskFreeBytes();
-        if (free >= 0 && free < FREE_BYTES_MIN) {
-            all.add(
-                    Kind.DISK_LOW
-                            .warning(
-                                    id,
-                                    String.format(
-                                            Locale.ROOT,
-                                            "Node %d has %.1f GB of free disk space.",
-                                            id.value(),
-                                            free / 1e9),
-                                    "Free some space, or enlarge the disk.")
-                            .criticalIf(free < FREE_BYTES_MIN / 10));
         }
     }
 

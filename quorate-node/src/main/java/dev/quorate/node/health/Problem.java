@@ -46,7 +46,8 @@ public record Problem(
         BACKUP_FAILED,
         QUOTA_LOW,
         DISK_HANGS,
-        REPLICA_BEHIND;
+        REPLICA_BEHIND,
+        DISK_FULL;
 
         /// Such as `node-down`.
         public String label() {

@@ -20,6 +20,7 @@ public final class ProblemRules {
         Evidence evidence = new Evidence(metadata, reports, now);
         List<Problem> all = new ArrayList<>(NodeProblems.of(evidence));
         all.addAll(QuotaProblems.of(evidence));
+        all.addAll(DiskSpaceProblems.of(evidence));
         all.addAll(GroupProblems.of(evidence));
         all.addAll(BackupProblems.of(evidence));
         all.addAll(

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.LinkOutages;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -17,6 +18,7 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +43,10 @@ public final class MetadataPort
     private volatile @Nullable RequestGateway gateway;
     private volatile String lostQuorum = "";
     private volatile boolean current;
+
+    /// Null while no disk is full.
+    private volatile @Nullable DiskAlerts full;
+
     private long changes;
     private boolean isClosed;
     private volatile @Nullable CoordinatorLoop coordinator;
@@ -78,6 +84,8 @@ public final class MetadataPort
 
     /// Replaces the view and wakes waiting threads; does not block.
     public void update(MetadataView next) {
+        DiskAlerts alerts = new DiskAlerts(next);
+        full = alerts.hasAny() ? alerts : null;
         synchronized (changed) {
             view = next;
             changes++;
@@ -264,5 +272,12 @@ public final class MetadataPort
     @Override
     public NodeBoundary boundary() {
         return boundary;
+    }
+
+    /// See [dev.quorate.node.Cluster#growthRefusal].
+    public @Nullable String growthRefusal(VShardId vshard) {
+        DiskAlerts alerts = full;
+        GroupId group = alerts == null ? null : alerts.view().routing().groupOf(vshard);
+        return alerts == null || group == null ? null : alerts.refusal(group, this::linked);
     }
 }

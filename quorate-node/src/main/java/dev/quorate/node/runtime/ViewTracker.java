@@ -113,7 +113,7 @@ public final class ViewTracker {
         changed = true;
     }
 
-    void linkChanged(NodeId peer, boolean up) {
+    public void linkChanged(NodeId peer, boolean up) {
         changed |= up ? linked.add(peer) : linked.remove(peer);
     }
 

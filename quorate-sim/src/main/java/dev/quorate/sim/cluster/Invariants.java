@@ -232,6 +232,7 @@ public final class Invariants {
                     NodeInput.WentBack _,
                     NodeInput.JournalShare _,
                     NodeInput.JournalPressed _,
+                    NodeInput.DiskMeasured _,
                     NodeInput.JournalFailed _,
                     NodeInput.Wakeup _ -> {}
         }
@@ -319,6 +320,8 @@ public final class Invariants {
                     NodeEffect.CopyShard _,
                     NodeEffect.Inspect _,
                     NodeEffect.Suspend _,
+                    NodeEffect.FlushState _,
+                    NodeEffect.ShrinkJournal _,
                     NodeEffect.TakeSnapshot _,
                     NodeEffect.ReleaseSnapshot _,
                     NodeEffect.FetchSnapshot _,

@@ -41,6 +41,10 @@ public final class Reclaim {
     private final RecordCounts accounts;
     private @Nullable SegmentScan scan;
     private long scanned;
+
+    /// Segments before this sequence do not count as recent.
+    private long hurriedBefore;
+
     private final List<JournalDamage> damages = new ArrayList<>();
     private @Nullable Segment rotten;
 
@@ -55,6 +59,11 @@ public final class Reclaim {
         this.segments = segments;
         this.logs = logs;
         this.accounts = accounts;
+    }
+
+    /// The disk is short of space: the segments that are complete now are not skipped as recent.
+    public void hurry() {
+        hurriedBefore = segments.current().sequence();
     }
 
     /// Whether there are records to copy or segments to retire.
@@ -117,7 +126,9 @@ public final class Reclaim {
         }
         long total = segments.totalBytesFrom(next.sequence());
         long live = segments.liveBytes();
-        boolean isYoung = total <= YOUNG_SEGMENTS * (long) options.segmentBytes();
+        boolean isYoung =
+                next.sequence() >= hurriedBefore
+                        && total <= YOUNG_SEGMENTS * (long) options.segmentBytes();
         boolean worthIt =
                 (!isYoung && (next.liveBytes() < options.segmentBytes() / 4 || live < total / 4))
                         || (total > options.budgetBytes() && live < total / 4 * 3);

@@ -181,6 +181,13 @@ public final class SegmentTable {
         }
     }
 
+    /// Deletes the recycled spares beyond those that are always kept.
+    public void deleteSurplusSpares() {
+        while (spares.size() > options.sparesKept()) {
+            disk.delete(spares.removeLast());
+        }
+    }
+
     /// Whether [#prepare] has more to do.
     public boolean lacksSpares() {
         return spares.size() < options.sparesKept() && !lastTryWasFull;

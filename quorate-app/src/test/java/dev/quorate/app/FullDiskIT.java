@@ -13,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +75,9 @@ class FullDiskIT {
                                 directory,
                                 GROUPS,
                                 Map.of(
+                                        // the disk must really run out of space
+                                        "disk.reserve",
+                                        "1",
                                         "journal.segment",
                                         "8MiB",
                                         "journal.budget",
@@ -168,43 +170,5 @@ class FullDiskIT {
 
     private static void print(String line) {
         System.err.println("FullDiskIT: " + line);
-    }
-
-    /// A small file system in memory.
-    private record SmallFileSystem(Path at) implements AutoCloseable {
-        static SmallFileSystem mount(Path at, int mib) throws IOException {
-            Files.createDirectories(at);
-            if (!run("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "tmpfs", at.toString())) {
-                throw new IOException("no file system can be mounted at " + at);
-            }
-            return new SmallFileSystem(at);
-        }
-
-        /// Whether this process may mount file systems.
-        static boolean isPossible() throws IOException {
-            Path at = Files.createTempDirectory("mount-test");
-            try (SmallFileSystem mounted = mount(at, 1)) {
-                return Files.isDirectory(mounted.at());
-            } catch (IOException refused) {
-                return false;
-            } finally {
-                Files.delete(at);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            // lazily, because the node may still be ending
-            run("umount", "-l", at.toString());
-        }
-
-        private static boolean run(String... command) throws IOException {
-            Process process =
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            return process.onExit().orTimeout(30, TimeUnit.SECONDS).join().exitValue() == 0;
-        }
     }
 }

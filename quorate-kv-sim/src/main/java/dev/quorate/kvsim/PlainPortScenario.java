@@ -16,7 +16,10 @@ public enum PlainPortScenario implements CountingScenario {
     /// Greedy clients share a node with modest ones: [GreedyClients].
     STORE_GREEDY,
     /// Requests use very many keys: [WideRequests].
-    STORE_WIDE;
+    STORE_WIDE,
+
+    /// Data fills the disks: [FullDisks].
+    FULL_DISKS;
 
     @Override
     public String label() {
@@ -31,12 +34,16 @@ public enum PlainPortScenario implements CountingScenario {
                     case STORE_EXPIRY -> new ExpiringPairs(cluster);
                     case STORE_GREEDY -> new GreedyClients(cluster);
                     case STORE_WIDE -> new WideRequests(cluster);
+                    case FULL_DISKS -> new FullDisks(cluster);
                 };
         cluster.create(
                 store,
-                this == STORE_GREEDY || this == STORE_WIDE
-                        ? CrossSlotScenario.STORE_LARGE.config(store.random)
-                        : StoreScenario.STORE_CALM.config(store.random),
+                switch (this) {
+                    case STORE_GREEDY, STORE_WIDE ->
+                            CrossSlotScenario.STORE_LARGE.config(store.random);
+                    case STORE_DOUBT, STORE_EXPIRY -> StoreScenario.STORE_CALM.config(store.random);
+                    case FULL_DISKS -> ((FullDisks) store).config();
+                },
                 Faults.NONE,
                 1,
                 ClusterVersion.LATEST);

@@ -25,10 +25,14 @@ final class SimEngine implements Engine {
     private @Nullable Runnable background;
     private int reads;
 
+    /// Size of the values that were replaced or removed. They keep their space until a compaction.
+    private long obsoleteBytes;
+
     /// The engine after a crash that loses the last `lost` writes.
     SimEngine without(int lost) {
         SimEngine found = new SimEngine();
         found.rows.putAll(rows);
+        found.obsoleteBytes = obsoleteBytes;
         undo.reversed().subList(0, lost).forEach(before -> before.forEach(found::set));
         return found;
     }
@@ -36,6 +40,16 @@ final class SimEngine implements Engine {
     /// Number of writes that a crash may lose.
     int volatileWrites() {
         return undo.size();
+    }
+
+    /// The space that the values take on disk.
+    long storedBytes() {
+        return obsoleteBytes + rows.values().stream().mapToLong(Bytes::length).sum();
+    }
+
+    @Override
+    public void reclaimSpace(long freeBytes) {
+        obsoleteBytes = 0;
     }
 
     private Optional<Bytes> set(Bytes key, Optional<Bytes> value) {
@@ -85,6 +99,7 @@ final class SimEngine implements Engine {
     public long write(WriteSet set) {
         Map<Bytes, Optional<Bytes>> before = new HashMap<>();
         set.rows().forEach((key, value) -> before.put(key, set(key, value)));
+        before.values().forEach(value -> obsoleteBytes += value.map(Bytes::length).orElse(0));
         undo.add(before);
         return ++lastWrite;
     }

@@ -59,6 +59,10 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine {
                         sizes.burstBytesMax());
     }
 
+    SimEngine engine() {
+        return engine;
+    }
+
     @Override
     public StoredMachine crashed(Prng random) {
         return new StoreMachine(

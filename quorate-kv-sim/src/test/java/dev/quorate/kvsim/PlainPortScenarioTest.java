@@ -33,4 +33,9 @@ class PlainPortScenarioTest {
         assertThat(PlainPortScenario.STORE_WIDE.count(1, 2))
                 .containsKeys("measured requests", "competitions");
     }
+
+    @Test
+    void disksThatAreFullOfDataCanBeEmptied() {
+        assertThat(PlainPortScenario.FULL_DISKS.count(2, 2)).containsKeys("EQUAL", "ONE_SMALL");
+    }
 }

@@ -211,4 +211,9 @@ public final class SimCluster {
     public Violation unsafe(String what, Throwable cause) {
         return world().unsafe(what, cause);
     }
+
+    /// The disk with a node's journal.
+    public SimDisk journalDisk(NodeId node) {
+        return simulation().node(node).storage.disk.disk();
+    }
 }

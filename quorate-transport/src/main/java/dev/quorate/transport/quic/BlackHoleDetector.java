@@ -16,13 +16,16 @@ import org.slf4j.LoggerFactory;
 final class BlackHoleDetector extends ChannelInboundHandlerAdapter {
     private static final long INTERVAL_MILLIS = 500;
 
-    /// Intervals with losses, without one between them in which large packets have arrived.
+    /// Intervals with losses or without a reply, without one between them in which large packets
+    /// have arrived.
     private static final int LOSSY_INTERVALS_MAX = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
     private long sentBytes;
     private long lostBytes;
+    private long received;
+    private long unansweredBytes;
     private int lossyIntervals;
 
     @Override
@@ -47,10 +50,13 @@ final class BlackHoleDetector extends ChannelInboundHandlerAdapter {
                             QuicConnectionPathStats path = result.getNow();
                             if (path != null
                                     && isBlackHole(
-                                            path.pmtu(), path.sentBytes(), path.lostBytes())) {
+                                            path.pmtu(),
+                                            path.sentBytes(),
+                                            path.lostBytes(),
+                                            path.recv())) {
                                 LOG.warn(
                                         "Packets of {} bytes to {} have stopped arriving; the"
-                                            + " connection is opened again with smaller ones",
+                                                + " connection is opened again with smaller ones",
                                         path.pmtu(),
                                         path.peerAddress());
                                 var _ = channel.close();
@@ -61,14 +67,17 @@ final class BlackHoleDetector extends ChannelInboundHandlerAdapter {
     }
 
     /// Takes the counters of the connection at the end of an interval.
-    boolean isBlackHole(long packetBytes, long allSentBytes, long allLostBytes) {
+    boolean isBlackHole(long packetBytes, long allSentBytes, long allLostBytes, long allReceived) {
         long sent = allSentBytes - sentBytes;
         long lost = allLostBytes - lostBytes;
+        // a packet counts as lost only when a later one is acknowledged
+        unansweredBytes = allReceived == received ? unansweredBytes + sent : 0;
         sentBytes = allSentBytes;
         lostBytes = allLostBytes;
+        received = allReceived;
         if (packetBytes <= UdpSocket.PAYLOAD_BYTES_MIN) {
             lossyIntervals = 0; // lost probes are part of the search
-        } else if (lost > UdpSocket.PAYLOAD_BYTES_MIN && 2 * lost >= sent) {
+        } else if (unansweredBytes >= packetBytes || (lost >= packetBytes && 2 * lost >= sent)) {
             lossyIntervals++;
         } else if (lost == 0 || sent - lost > 2 * packetBytes) {
             lossyIntervals = 0;

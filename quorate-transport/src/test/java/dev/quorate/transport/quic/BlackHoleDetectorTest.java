@@ -8,11 +8,12 @@ class BlackHoleDetectorTest {
     private final BlackHoleDetector detector = new BlackHoleDetector();
     private long sent;
     private long lost;
+    private long received;
 
     private boolean interval(int packetBytes, int sentBytes, int lostBytes) {
         sent += sentBytes;
         lost += lostBytes;
-        return detector.isBlackHole(packetBytes, sent, lost);
+        return detector.isBlackHole(packetBytes, sent, lost, ++received);
     }
 
     @Test
@@ -20,6 +21,13 @@ class BlackHoleDetectorTest {
         assertThat(interval(1450, 15_000, 14_500)).isFalse();
         assertThat(interval(1450, 3_200, 2_900)).isFalse();
         assertThat(interval(1450, 3_200, 2_900)).isTrue();
+    }
+
+    @Test
+    void largePacketsWithoutAnyReplyAreGivenUp() {
+        assertThat(detector.isBlackHole(1450, 14_500, 0, 0)).isFalse();
+        assertThat(detector.isBlackHole(1450, 17_400, 0, 0)).isFalse();
+        assertThat(detector.isBlackHole(1450, 17_400, 0, 0)).isTrue();
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// Half-broken disks and links, on three nodes in network namespaces. The steps are shell functions
 /// in `gray/steps.sh`; they wait for conditions, and print how long that took.
@@ -52,7 +53,7 @@ class GrayFailuresIT {
     private static String step(Machines machines, String name)
             throws IOException, InterruptedException {
         String printed = machines.run(List.of("set +x", ". \"$FILES/steps.sh\"", name));
-        System.out.print(printed);
+        LoggerFactory.getLogger(GrayFailuresIT.class).info("{}:\n{}", name, printed);
         return printed;
     }
 }

@@ -53,6 +53,13 @@ final class HungDiskRun {
         victims.forEach(node -> simulation.delayForces(node, each, FAULT));
         requireTakeover(victims, DISK_TIMEOUTS);
         for (NodeId node : clients.nodes()) {
+            // a node without a replica of data writes nothing, and so cannot notice
+            boolean writes =
+                    clients.groups().stream()
+                            .anyMatch(group -> simulation.node(node).status(group).isPresent());
+            if (!writes) {
+                continue;
+            }
             boolean hangs = each.equals(FAULT) && victims.contains(node);
             clients.require(
                     "the status of %s to say whether its disk hangs".formatted(node),

@@ -52,7 +52,7 @@ class CommandDispatcherTest {
         // after READONLY, a replica answers
         assertThat(client.call("READONLY")).isEqualTo("+OK");
         assertThat(client.call("GET a")).isEqualTo("(nil)");
-        assertThat(cluster.lastReach()).isEqualTo(Reach.HERE);
+        assertThat(cluster.lastReach()).isEqualTo(Reach.NEAREST);
         assertThat(cluster.lastLevel()).isEqualTo(new ReadLevel.Bounded(10_000_000));
         assertThat(client.call("SET a 1")).startsWith("-MOVED ");
         assertThat(client.call("READWRITE")).isEqualTo("+OK");

@@ -91,7 +91,7 @@ class ReplicaClientsTest {
         assertThat(replica.call("GET a")).isEqualTo("-MOVED " + SLOT_OF_A + " 127.0.0.1:7001");
         assertThat(replica.call("READONLY")).isEqualTo("+OK");
         assertThat(replica.call("GET a")).isEqualTo("1");
-        assertThat(cluster.lastReach()).isEqualTo(Reach.HERE);
+        assertThat(cluster.lastReach()).isEqualTo(Reach.NEAREST);
         assertThat(cluster.lastLevel()).isEqualTo(new ReadLevel.Bounded(10_000_000));
         assertThat(replica.call("SET a 2")).isEqualTo("-MOVED " + SLOT_OF_A + " 127.0.0.1:7001");
     }

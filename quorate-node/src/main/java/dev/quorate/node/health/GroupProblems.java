@@ -94,7 +94,7 @@ final class GroupProblems {
                 "The disk of node %d hangs: no fsync of its journal has returned for seconds."
                         .formatted(node.value()),
                 "See the kernel's log on that machine, and repair or replace the disk. The node's"
-                    + " groups go on where the other replicas are a majority.");
+                        + " groups go on where the other replicas are a majority.");
     }
 
     /// Number of voters that a group should have. A cluster that never had enough nodes for its
@@ -108,14 +108,7 @@ final class GroupProblems {
     private void judgeVoters(GroupInfo group) {
         GroupId id = group.id();
         List<Hosted> replicas = hosted.getOrDefault(id, List.of());
-        // group 0 has the voters as last reported, and may have lost its own quorum since
-        List<NodeId> voters =
-                replicas.stream()
-                        .map(Hosted::replica)
-                        .filter(one -> !one.voters().isEmpty() && one.leads())
-                        .findFirst()
-                        .map(one -> one.voters().stream().map(NodeId::new).toList())
-                        .orElse(group.voters().stream().map(Member::node).toList());
+        List<NodeId> voters = votersOf(group, replicas);
         List<NodeId> missing =
                 voters.stream()
                         .filter(node ->
@@ -151,7 +144,7 @@ final class GroupProblems {
                             missing.stream().anyMatch(node -> isStuck(replicas, node))
                                     ? REPAIR_STUCK
                                     : "Start the missing nodes. If they are permanently lost, stop"
-                                          + " the others and run `quorate recover`."));
+                                            + " the others and run `quorate recover`."));
             return;
         }
         judgeLeader(id);
@@ -178,6 +171,16 @@ final class GroupProblems {
                                             ? REPAIR_STUCK
                                             : "Start or replace " + Evidence.names(missing) + "."));
         }
+    }
+
+    private static List<NodeId> votersOf(GroupInfo group, List<Hosted> replicas) {
+        // group 0 has the voters as last reported, and may have lost its own quorum since
+        return replicas.stream()
+                .map(Hosted::replica)
+                .filter(one -> !one.voters().isEmpty() && one.leads())
+                .findFirst()
+                .map(one -> one.voters().stream().map(NodeId::new).toList())
+                .orElse(group.voters().stream().map(Member::node).toList());
     }
 
     private void judgeLeader(GroupId id) {

@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.cluster.SimRoutes;
 import dev.quorate.sim.world.RegisterState;
@@ -227,12 +228,20 @@ final class CutLinksRun {
             for (PatientClient client : clients) {
                 if (client.group.equals(group.id())
                         && client.served < round
+                        && hasMetadata(client.node)
                         && exchange(client.node.id(), leader)) {
                     missing.add(group.id() + " of " + leader + " through " + client.node.id());
                 }
             }
         }
         return missing;
+    }
+
+    /// A restarted node that has not reached the leader of group 0 knows no groups, and is not
+    /// ready.
+    private static boolean hasMetadata(SimNode node) {
+        MetadataView view = node.view();
+        return view != null && view.founded();
     }
 
     /// Whether all nodes of some majority can exchange messages.

@@ -54,6 +54,7 @@ final class GroupReplica {
     private @Nullable String applyStopped;
     private String fetchFailure = "";
     private boolean hasCaughtUp;
+    private boolean wasApplyStalled;
     // the entry before which the state machine is suspended
     private CheckEntry.@Nullable Replace suspendedAt;
     private boolean gone;
@@ -270,12 +271,7 @@ final class GroupReplica {
         }
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
-            if (isCurrent()) {
-                hasCaughtUp = true;
-                fetchFailure = "";
-            } else if (!raft.isLeader() && raft.leader() != null) {
-                reads.takeMovable().forEach(requests::retry);
-            }
+            checkProgress();
             boolean isUnused =
                     !id().equals(GroupId.METADATA)
                             && !reads.isInUse()
@@ -285,6 +281,19 @@ final class GroupReplica {
             halt(failure);
             return false;
         }
+    }
+
+    private void checkProgress() {
+        if (isCurrent()) {
+            hasCaughtUp = true;
+            fetchFailure = "";
+        } else if (!raft.isLeader() && raft.leader() != null) {
+            reads.takeMovable().forEach(requests::retry);
+        }
+        if (raft.isApplyStalled() && !wasApplyStalled) {
+            turn.trace(new Trace.ApplyStalled(id()));
+        }
+        wasApplyStalled = raft.isApplyStalled();
     }
 
     /// See [GroupWrites#firstIndex].

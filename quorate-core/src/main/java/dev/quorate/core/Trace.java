@@ -58,6 +58,9 @@ public sealed interface Trace {
     /// The journal's disk has stopped completing writes, or completes them again.
     record DiskStalled(boolean isStalled) implements Trace {}
 
+    /// The state machine of a group has worked on one batch for seconds.
+    record ApplyStalled(GroupId group) implements Trace {}
+
     /// A peer reports that this node no longer belongs to the cluster.
     record NodeTurnedAway(NodeId by, String why) implements Trace {}
 

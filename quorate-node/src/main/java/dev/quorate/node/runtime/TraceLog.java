@@ -29,7 +29,10 @@ public final class TraceLog {
         switch (trace) {
             case Trace.ApplyStopped _, Trace.InvariantBroken _ -> LOG.error("Halted: {}", sentence);
             case Trace.ReplicaQuarantined _, Trace.ReplicasDiffer _ -> LOG.error("{}", sentence);
-            case Trace.SnapshotFailed _, Trace.ClockOff _, Trace.DiskStalled _ ->
+            case Trace.SnapshotFailed _,
+                    Trace.ClockOff _,
+                    Trace.DiskStalled _,
+                    Trace.ApplyStalled _ ->
                     LOG.warn("{}", sentence);
             case Trace.MessageRefused _ -> {
                 refused(sentence);
@@ -137,8 +140,13 @@ public final class TraceLog {
             case Trace.DiskStalled(boolean isStalled) ->
                     isStalled
                             ? "an fsync of the journal does not return; this node hands over its"
-                                  + " groups where the other nodes' disks work"
+                                    + " groups where the other nodes' disks work"
                             : "the journal's disk completes writes again";
+            case Trace.ApplyStalled(var group) ->
+                    "the state machine of "
+                            + group
+                            + " has completed no batch for seconds; another replica leads and"
+                            + " answers reads if it is faster";
             case Trace.NodeTurnedAway(var by, String why) ->
                     by + " refused a link because this node was removed from the cluster: " + why;
             case Trace.MessageRefused(var from, var group, String why) ->

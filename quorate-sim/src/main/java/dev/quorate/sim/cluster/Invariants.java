@@ -379,6 +379,7 @@ public final class Invariants {
                     Trace.Founded _,
                     Trace.ClockOff _,
                     Trace.DiskStalled _,
+                    Trace.ApplyStalled _,
                     Trace.MessageRefused _ -> {}
         }
     }

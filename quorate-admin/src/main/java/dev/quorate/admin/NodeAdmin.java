@@ -235,7 +235,7 @@ public final class NodeAdmin implements AutoCloseable {
                     verdict.isSafe(),
                     node.view().self().value(),
                     verdict.cause(),
-                    verdict.mayPass());
+                    verdict.waitingMayHelp());
         }
 
         @Override

@@ -151,7 +151,9 @@ public final class PlacementConstraints {
                 .noneMatch(node -> wanted.stream().allMatch(one -> one.allows(node)))) {
             List<String> hints = new ArrayList<>(remarks(conditions));
             hints.addFirst("No node satisfies \"%s\".".formatted(conditions));
-            hints.add("Label nodes first.");
+            hints.add(
+                    "All conditions must hold; write alternatives as zone=a,b. `quorate nodes`"
+                        + " shows the labels.");
             throw new IllegalArgumentException(String.join(" ", hints));
         }
     }

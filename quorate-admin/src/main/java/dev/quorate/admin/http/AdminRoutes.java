@@ -201,6 +201,6 @@ public record AdminRoutes(
     /// The document at `/health/safe-to-stop`.
     ///
     /// @param cause why it is not safe; otherwise empty
-    /// @param mayPass whether waiting can help
-    public record SafeToStop(boolean safe, long node, String cause, boolean mayPass) {}
+    /// @param waitingMayHelp whether it is unsafe only until other replicas return or catch up
+    public record SafeToStop(boolean safe, long node, String cause, boolean waitingMayHelp) {}
 }

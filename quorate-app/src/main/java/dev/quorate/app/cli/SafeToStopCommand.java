@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "Says whether a node can stop now: every group in which it votes must have a majority"
                 + " of other voters that run, have caught up and make progress. The answer reserves"
                 + " nothing, so stop one node at a time.",
-            "Exit code 0 if it can stop, 3 if it cannot.",
+            "Exit code 0 if it can stop, 3 if it cannot, 1 if it does not answer.",
         })
 public final class SafeToStopCommand implements Callable<Integer> {
     private static final int UNSAFE = 3;
@@ -42,15 +42,11 @@ public final class SafeToStopCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (node == null && options.endpoints().size() > 1) {
-            throw new CommandFailure("Give the node's number, such as `quorate safe-to-stop 2`.");
+            throw new CommandFailure(
+                    "Several nodes are named: add the number of one, such as `quorate safe-to-stop"
+                        + " 2`.");
         }
-        long beganNanos = System.nanoTime();
-        SafeToStop verdict = ask();
-        while (verdict.mayPass()
-                && wait.compareTo(Duration.ofNanos(System.nanoTime() - beganNanos)) > 0) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            verdict = ask();
-        }
+        SafeToStop verdict = awaitVerdict();
         options.print(
                 verdict,
                 verdict.safe()
@@ -58,6 +54,25 @@ public final class SafeToStopCommand implements Callable<Integer> {
                         : "Node %d should not stop now: %s. See `quorate health`.%n"
                                 .formatted(verdict.node(), verdict.cause()));
         return verdict.safe() ? 0 : UNSAFE;
+    }
+
+    private SafeToStop awaitVerdict() {
+        long beganNanos = System.nanoTime();
+        while (true) {
+            boolean isLast = wait.compareTo(Duration.ofNanos(System.nanoTime() - beganNanos)) <= 0;
+            try {
+                SafeToStop verdict = ask();
+                if (isLast || !verdict.waitingMayHelp()) {
+                    return verdict;
+                }
+            } catch (CommandFailure silent) {
+                throw new CommandFailure(
+                        silent.getMessage()
+                                + " Only a running node can say whether it is safe to stop.",
+                        silent);
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
     }
 
     private SafeToStop ask() {

@@ -136,7 +136,7 @@ final class Probes {
             return StopVerdict.SAFE;
         }
         String cause =
-                "without %s, %s would have no majority: %s"
+                "if %s stops, %s will have no majority: %s"
                         .formatted(
                                 node,
                                 Evidence.names(needing),

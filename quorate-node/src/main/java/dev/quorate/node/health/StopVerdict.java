@@ -3,9 +3,9 @@ package dev.quorate.node.health;
 /// Whether a node can stop without costing a group its majority.
 ///
 /// @param cause why it cannot; empty if it can
-/// @param mayPass whether that may end without a change of the cluster, because replicas only have
-///   to return or catch up
-public record StopVerdict(String cause, boolean mayPass) {
+/// @param waitingMayHelp whether that may end without a change of the cluster, because replicas
+///   only have to return or catch up
+public record StopVerdict(String cause, boolean waitingMayHelp) {
     static final StopVerdict SAFE = new StopVerdict("", false);
 
     /// Whether the node can stop now.

@@ -13,14 +13,20 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.Applied;
 import dev.quorate.core.NodeInput.StateRoom;
+import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.Entry.Kind;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.session.SlotLog;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
+import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.ReplicaId;
+import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -206,6 +212,38 @@ class StateMachineWorkerTest {
                 .singleElement()
                 .asString()
                 .contains("QUERY_FAILED", "StackOverflowError");
+    }
+
+    @Test
+    void aReadOfEarlierDataIsRefusedForAVShardOfAnotherGroupEvenBeforeAnyMoveIsKnown() {
+        List<Member> members = List.of(new Member(new NodeId(1), new ReplicaId(1)));
+        RoutingTable routing = RoutingTable.EMPTY;
+        for (long id = 0; id <= 2; id++) {
+            routing = routing.with(GroupInfo.founded(new GroupId(id), members, List.of(), 1));
+        }
+        routing = routing.with(new VShardId(0), new GroupId(2), 1);
+        StateMachineWorker sharded =
+                new MachineWorkers(
+                                _ -> new SlotLog(),
+                                new NoSnapshots(),
+                                StateStore.NONE,
+                                CheckResources.WITHOUT_FILES,
+                                posted::add,
+                                new Quiet(),
+                                SECOND,
+                                SECOND)
+                        .create(G1);
+        queue.add(new Open(G1));
+        queue.add(new Query(7, G1, Bytes.utf8("0"), 0, 0, Long.MAX_VALUE, SECOND, routing, 5));
+
+        while (!queue.isEmpty()) {
+            sharded.process(new Moment(1, 0), queue);
+        }
+
+        assertThat(posted)
+                .last()
+                .asString()
+                .contains("CHANGE_UNDER_WAY", "another group owns its vShard");
     }
 
     private static Query query(long id, long deadlineNanos) {

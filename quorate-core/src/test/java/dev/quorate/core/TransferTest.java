@@ -43,4 +43,23 @@ class TransferTest {
         cluster.runMillis(20);
         assertThat(cluster.outcome(write)).containsInstanceOf(Outcome.Applied.class);
     }
+
+    @Test
+    void aWriteThatComesBackToTheNewLeaderIsProposedThere() {
+        ClusterHarness cluster = new ClusterHarness(3, 1);
+        cluster.runUntilLed();
+        cluster.runMillis(500);
+        NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
+        NodeId next =
+                cluster.nodes().stream().filter(n -> !n.equals(leader)).findFirst().orElseThrow();
+
+        // when its node forwards it to a leader that is handing over to that node
+        cluster.deliver(leader, new NodeInput.Transfer(REQUEST, G1, next, Long.MAX_VALUE / 2));
+        long write = cluster.submit(next, G1, "a", Reach.FORWARD);
+        cluster.runMillis(100);
+
+        // then
+        assertThat(cluster.nodeWithRole(G1, RoleName.LEADER)).isEqualTo(next);
+        assertThat(cluster.outcome(write)).containsInstanceOf(Outcome.Applied.class);
+    }
 }

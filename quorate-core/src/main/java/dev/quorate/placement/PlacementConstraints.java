@@ -153,7 +153,7 @@ public final class PlacementConstraints {
             hints.addFirst("No node satisfies \"%s\".".formatted(conditions));
             hints.add(
                     "All conditions must hold; write alternatives as zone=a,b. `quorate nodes`"
-                        + " shows the labels.");
+                            + " shows the labels.");
             throw new IllegalArgumentException(String.join(" ", hints));
         }
     }

@@ -62,7 +62,7 @@ public final class AdminApi {
                             VIEWER,
                             AdminRoutes.SafeToStop.class,
                             "Whether every group keeps a majority if the node stops now: 200, or"
-                                + " 503 with the cause")
+                                    + " 503 with the cause")
                     .with(Trait.OPEN, Trait.PROBE);
 
     public static final AdminRoute<NoFields, String> METRICS =

@@ -247,7 +247,7 @@ public final class Metrics {
                     counter(
                             "quorate_udp_send_errors_total",
                             "UDP packets that the operating system refused to send; the log has the"
-                                + " cause.",
+                                    + " cause.",
                             _ -> SendErrors.count()),
                     counter(
                             "quorate_frames_dropped_total",

@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
         name = "prefer-leaders",
         description = {
             "Sets the conditions that nodes should satisfy to lead groups, group 0 included;"
-                + " replaces earlier ones.",
+                    + " replaces earlier ones.",
             "Other nodes lead a group only while it has no replica on such a node that can lead. No"
-                + " replica moves for this.",
+                    + " replica moves for this.",
         })
 final class PreferLeadersCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();

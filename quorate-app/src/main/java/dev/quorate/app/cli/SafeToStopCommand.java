@@ -44,7 +44,7 @@ public final class SafeToStopCommand implements Callable<Integer> {
         if (node == null && options.endpoints().size() > 1) {
             throw new CommandFailure(
                     "Several nodes are named: add the number of one, such as `quorate safe-to-stop"
-                        + " 2`.");
+                            + " 2`.");
         }
         SafeToStop verdict = awaitVerdict();
         options.print(

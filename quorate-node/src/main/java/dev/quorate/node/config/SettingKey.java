@@ -92,7 +92,7 @@ public enum SettingKey {
             SettingType.AUTOMATIC_SIZE,
             "auto",
             "free disk space below which writes that add data are refused, so that data can still"
-                + " be deleted; auto for 2GiB, or up to 40 % of a small disk"),
+                    + " be deleted; auto for 2GiB, or up to 40 % of a small disk"),
     SNAPSHOTS_BUDGET(
             "snapshots.budget",
             SettingType.SIZE,

@@ -199,7 +199,7 @@ public final class VShards {
         if (Upgrade.reachable(view) < ClusterVersion.V5) {
             throw new IllegalArgumentException(
                     "Some nodes have an older build, which ignores conditions on leaders. Upgrade"
-                        + " them first.");
+                            + " them first.");
         }
         new PlacementConstraints(view).verifyLeaders(conditions);
         metadata.commit(

@@ -222,7 +222,7 @@ public final class HealthMonitor {
         if (cluster.version() < ClusterVersion.V4 && metadata.topology().nodes().size() > 1) {
             return new StopVerdict(
                     "nodes report their replicas only from cluster version 4 on; check"
-                        + " /health/ready of the other nodes instead",
+                            + " /health/ready of the other nodes instead",
                     false);
         }
         return Probes.safeToStop(cluster.view().self(), metadata, problems(STOP_AGE_MAX).reports());

@@ -115,7 +115,7 @@ public final class DiskWatcher implements AutoCloseable {
             wasFull = true;
             LOG.warn(
                     "Free disk space is below disk.reserve: {} of {} MiB. Delete data, enlarge the"
-                        + " disk, or add nodes",
+                            + " disk, or add nodes",
                     space.freeBytes() >> 20,
                     space.reserveBytes() >> 20);
         } else if (wasFull && space.isRelieved()) {

@@ -46,7 +46,7 @@ final class SendErrorLog extends ChannelOutboundHandlerAdapter implements Channe
         String text = cause.toLowerCase(Locale.ROOT);
         if (text.contains("too long") || text.contains("invalid argument")) {
             return "The packet exceeds the path's MTU: lower links.udp-payload, or set"
-                       + " links.transport to tcp if the MTU is below 1,248";
+                    + " links.transport to tcp if the MTU is below 1,248";
         }
         return text.contains("not permitted") || text.contains("denied")
                 ? "This machine's firewall blocks it: allow outgoing UDP to the other nodes"

@@ -12,6 +12,7 @@ import dev.quorate.node.Lifecycle;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.health.BackupProblems;
+import dev.quorate.node.health.HealthReport;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.transport.LinkStats;
@@ -51,7 +52,7 @@ final class Reports {
                 view.groups().stream().map(group -> group(group, hosted.get(group.id()))).toList(),
                 counters(status.counts(), listener),
                 status.refusals().stream().map(NodeStatus.Noted::sentence).toList(),
-                quorate.links().stream().map(Reports::link).toList());
+                links(quorate));
     }
 
     static ClusterInfo clusterInfo(Quorate quorate, ClientListener listener) {
@@ -159,12 +160,20 @@ final class Reports {
         return nodes.stream().map(NodeId::value).toList();
     }
 
-    private static NodeReport.Link link(LinkStats link) {
+    private static List<NodeReport.Link> links(Quorate quorate) {
+        List<Long> relayed =
+                quorate.health().relays().stream().map(HealthReport.RelayedPeer::peer).toList();
+        return quorate.links().stream()
+                .map(one -> link(one, relayed.contains(one.peer().value())))
+                .toList();
+    }
+
+    private static NodeReport.Link link(LinkStats link, boolean isRelayed) {
         FeatureSet common = link.features();
         return new NodeReport.Link(
                 link.peer().value(),
                 link.up(),
-                reach(link),
+                isRelayed ? "relayed" : reach(link),
                 common == null ? 0 : common.protocol(),
                 link.rttMicros(),
                 link.bytesOut(),
@@ -181,9 +190,7 @@ final class Reports {
     /// The state of a link for people. Its breaker still counts a link as reachable just after it
     /// was lost, because it dials again at once; people should see it as unreachable.
     private static String reach(LinkStats link) {
-        if (link.detour() != null) {
-            return "relayed";
-        }
+
         return switch (link.breaker()) {
             case REACHABLE -> link.up() ? "reachable" : "unreachable";
             case UNREACHABLE -> "unreachable";

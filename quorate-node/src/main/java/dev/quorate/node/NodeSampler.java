@@ -8,7 +8,7 @@ import dev.quorate.node.health.HostFacts;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.SecurityReport;
-import dev.quorate.transport.LinkStats;
+import dev.quorate.transport.RelayStats;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -23,9 +23,12 @@ final class NodeSampler implements Supplier<NodeSample> {
     private static final Duration RENEWAL_LATEST = Duration.ofDays(3);
 
     private final Quorate node;
+    private final Supplier<List<RelayStats>> relays;
     private final Supplier<List<GroupStatus>> replicas;
 
-    NodeSampler(Quorate node, Supplier<List<GroupStatus>> replicas) {
+    NodeSampler(
+            Quorate node, Supplier<List<GroupStatus>> replicas, Supplier<List<RelayStats>> relays) {
+        this.relays = relays;
         this.node = node;
         this.replicas = replicas;
     }
@@ -50,8 +53,8 @@ final class NodeSampler implements Supplier<NodeSample> {
 
     private List<HealthReport.RelayedPeer> relays() {
         List<HealthReport.RelayedPeer> all = new ArrayList<>();
-        for (LinkStats link : node.links()) {
-            LinkStats.Detour detour = link.detour();
+        for (RelayStats link : relays.get()) {
+            RelayStats.Detour detour = link.detour();
             if (detour != null) {
                 all.add(
                         new HealthReport.RelayedPeer(

@@ -106,7 +106,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         health =
                 new HealthMonitor(
                         this,
-                        new NodeSampler(this, parts::replicas),
+                        new NodeSampler(this, parts::replicas, () -> parts.links().relays()),
                         parts.loadMeter().refused(),
                         parts.boundary()::failures);
         health.start();

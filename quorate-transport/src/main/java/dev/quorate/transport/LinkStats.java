@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// State of the link to one peer at one moment. Counters start with this node.
 ///
-/// @param up whether frames can be sent to the peer, directly or through a relay
+/// @param up whether frames can be sent to the peer
 /// @param breaker whether the peer counts as reachable
 /// @param features features that both sides support; null while the link is down
 /// @param rttMicros last round-trip time of a keepalive, including its time in the queue of lane 0;
@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// @param framesRefused frames dropped because the link was down or its queue full
 /// @param dials attempts to connect to the peer
 /// @param losses number of times that an established link was lost
-/// @param detour null unless the frames to the peer pass a relay. `laneBytes` are then those of the
-///   link to the relay
-/// @param framesRelayed the part of `framesOut` that was sent through relays
-/// @param framesForwarded frames of other nodes that this node has relayed to the peer
 public record LinkStats(
         NodeId peer,
         boolean up,
@@ -37,52 +33,10 @@ public record LinkStats(
         List<Long> laneBytes,
         long framesRefused,
         long dials,
-        long losses,
-        @Nullable Detour detour,
-        long framesRelayed,
-        long framesForwarded) {
+        long losses) {
     public LinkStats {
         laneBytes = List.copyOf(laneBytes);
     }
-
-    /// Creates the state of a link that has never been relayed.
-    public LinkStats(
-            NodeId peer,
-            boolean up,
-            Reach breaker,
-            @Nullable FeatureSet features,
-            long rttMicros,
-            long bytesOut,
-            long framesOut,
-            long bytesIn,
-            long framesIn,
-            List<Long> laneBytes,
-            long framesRefused,
-            long dials,
-            long losses) {
-        this(
-                peer,
-                up,
-                breaker,
-                features,
-                rttMicros,
-                bytesOut,
-                framesOut,
-                bytesIn,
-                framesIn,
-                laneBytes,
-                framesRefused,
-                dials,
-                losses,
-                null,
-                0,
-                0);
-    }
-
-    /// The route to a peer whose link does not work.
-    ///
-    /// @param millis for how long relays have been used
-    public record Detour(NodeId relay, long millis) {}
 
     /// Bytes queued on all lanes.
     public long queuedBytes() {

@@ -78,6 +78,13 @@ public interface Links extends AutoCloseable {
     /// State and counters of all links, by node.
     List<LinkStats> stats();
 
+    /// The use of relays, by node.
+    ///
+    /// @hidden
+    default List<RelayStats> relays() {
+        return List.of();
+    }
+
     /// Transfers of data that is too large for frames, on separate connections.
     BulkLinks bulk();
 

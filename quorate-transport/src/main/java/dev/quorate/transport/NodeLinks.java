@@ -119,6 +119,11 @@ final class NodeLinks implements Links {
     }
 
     @Override
+    public List<RelayStats> relays() {
+        return links.relays();
+    }
+
+    @Override
     public BulkLinks bulk() {
         return bulk;
     }

@@ -41,8 +41,15 @@ class RelayedLinksTest {
                 .orElseThrow();
     }
 
+    private static RelayStats relay(Node from, NodeId to) {
+        return from.links().relays().stream()
+                .filter(one -> one.peer().equals(to))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static void awaitRelay(Node from, NodeId to) {
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> link(from, to).detour() != null);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> relay(from, to).detour() != null);
     }
 
     /// The address given for the other one is the relay's, which has another key.
@@ -84,9 +91,9 @@ class RelayedLinksTest {
         assertThat(nodes.get(2).events().frames).isEmpty();
         assertThat(one.links().features(N2)).isEqualTo(FeatureSet.OURS);
         assertThat(link(one, N2).up()).isTrue();
-        assertThat(Objects.requireNonNull(link(one, N2).detour()).relay()).isEqualTo(N3);
-        assertThat(link(one, N2).framesRelayed()).isEqualTo(texts.size());
-        assertThat(link(nodes.get(2), N2).framesForwarded()).isEqualTo(texts.size());
+        assertThat(Objects.requireNonNull(relay(one, N2).detour()).relay()).isEqualTo(N3);
+        assertThat(relay(one, N2).framesRelayed()).isEqualTo(texts.size());
+        assertThat(relay(nodes.get(2), N2).framesForwarded()).isEqualTo(texts.size());
     }
 
     @Test
@@ -112,7 +119,7 @@ class RelayedLinksTest {
                     .until(() ->
                             one.events().up.contains(N2)
                                     && two.events().up.contains(N1)
-                                    && link(one, N2).detour() == null);
+                                    && relay(one, N2).detour() == null);
 
             path.isCut = true;
 
@@ -128,7 +135,7 @@ class RelayedLinksTest {
 
             path.isCut = false;
 
-            await().atMost(TIMEOUT).until(() -> link(one, N2).detour() == null);
+            await().atMost(TIMEOUT).until(() -> relay(one, N2).detour() == null);
             three.close();
             assertThat(one.links().send(N2, 0, frames("direct"))).isTrue();
             await().atMost(TIMEOUT).until(() -> two.events().texts(N1).contains("direct"));
@@ -151,7 +158,7 @@ class RelayedLinksTest {
                 .until(() ->
                         one.events().refused.stream()
                                 .anyMatch(line -> line.contains("rolled back")));
-        assertThat(link(one, N2).detour()).isNull();
+        assertThat(relay(one, N2).detour()).isNull();
     }
 
     @Test

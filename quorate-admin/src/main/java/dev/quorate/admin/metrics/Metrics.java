@@ -233,17 +233,6 @@ public final class Metrics {
                             Kind.COUNTER,
                             "How often the link was lost.",
                             LinkStats::losses),
-                    link(
-                            "quorate_link_relayed_frames_total",
-                            Kind.COUNTER,
-                            "Frames sent to the peer through another node, because the link was"
-                                    + " down.",
-                            LinkStats::framesRelayed),
-                    link(
-                            "quorate_link_forwarded_frames_total",
-                            Kind.COUNTER,
-                            "Frames of other nodes that this node relayed to the peer.",
-                            LinkStats::framesForwarded),
                     counter(
                             "quorate_udp_send_errors_total",
                             "UDP packets that the operating system refused to send; the log has the"

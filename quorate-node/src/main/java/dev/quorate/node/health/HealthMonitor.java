@@ -189,6 +189,11 @@ public final class HealthMonitor {
         return scheduler.join(used.list());
     }
 
+    /// The peers that this node reaches only through another node.
+    public List<HealthReport.RelayedPeer> relays() {
+        return samples.get().relays();
+    }
+
     /// Why this process should be restarted; empty if it should not. Does not block.
     public String whyHung() {
         return Probes.whyHung(samples.get().replicas());

@@ -3,6 +3,7 @@ package dev.quorate.transport.link;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
 import dev.quorate.transport.LinksOptions;
+import dev.quorate.transport.RelayStats;
 import dev.quorate.transport.failure.CloseReason;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
@@ -186,7 +187,7 @@ final class DialedLink implements DialedConnection.Owner {
     /// @param laneBytes of the link that carries the peer's frames
     LinkStats stats(ReceivedCounters in, List<Long> laneBytes) {
         DialedConnection connection = current;
-        LinkStats.Detour detour = routes.detour(peer);
+        RelayStats.Detour detour = routes.detour(peer);
         return new LinkStats(
                 peer,
                 up || detour != null,
@@ -204,10 +205,12 @@ final class DialedLink implements DialedConnection.Owner {
                 laneBytes,
                 framesRefused.sum(),
                 dials.sum(),
-                losses.sum(),
-                detour,
-                framesRelayed.sum(),
-                framesForwarded.sum());
+                losses.sum());
+    }
+
+    RelayStats relayStats() {
+        return new RelayStats(
+                peer, routes.detour(peer), framesRelayed.sum(), framesForwarded.sum());
     }
 
     /// Bytes queued on each lane. From any thread.

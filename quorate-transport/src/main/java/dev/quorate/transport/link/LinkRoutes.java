@@ -2,8 +2,8 @@ package dev.quorate.transport.link;
 
 import dev.quorate.relay.RouteProbe;
 import dev.quorate.relay.Router;
-import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
+import dev.quorate.transport.RelayStats;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.RelayFrames.RelayEnvelope;
@@ -79,11 +79,11 @@ final class LinkRoutes {
     }
 
     /// The relay through which a peer is reached; null if none is used.
-    LinkStats.@Nullable Detour detour(NodeId peer) {
+    RelayStats.@Nullable Detour detour(NodeId peer) {
         Hop hop = hops.get(peer);
         return hop == null || hop.node().equals(peer)
                 ? null
-                : new LinkStats.Detour(
+                : new RelayStats.Detour(
                         hop.node(), (System.nanoTime() - hop.sinceNanos()) / 1_000_000);
     }
 

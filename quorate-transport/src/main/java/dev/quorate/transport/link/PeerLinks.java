@@ -3,6 +3,7 @@ package dev.quorate.transport.link;
 import dev.quorate.relay.Router;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
+import dev.quorate.transport.RelayStats;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;
@@ -86,12 +87,17 @@ public final class PeerLinks implements Acceptor.Handler {
         return link == null ? null : link.bulkAddress();
     }
 
+    /// See [Links#relays].
+    public List<RelayStats> relays() {
+        return new TreeMap<>(links).values().stream().map(DialedLink::relayStats).toList();
+    }
+
     /// See [Links#stats].
     public List<LinkStats> stats() {
         List<LinkStats> stats = new ArrayList<>();
         new TreeMap<>(links)
                 .forEach((peer, link) -> {
-                    LinkStats.Detour detour = routes.detour(peer);
+                    RelayStats.Detour detour = routes.detour(peer);
                     DialedLink carrier =
                             detour == null ? link : links.getOrDefault(detour.relay(), link);
                     stats.add(link.stats(inboundOf(peer), carrier.laneBytes()));

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Counts the failed sends of a UDP socket, and logs one a minute with its remedy. QUIC treats such
-/// a packet as lost, and would repeat it for ever without a word.
+/// a packet as lost, and retransmits its data without reporting an error.
 final class SendErrorLog extends ChannelOutboundHandlerAdapter implements ChannelFutureListener {
     private static final long QUIET_NANOS = 60_000_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);

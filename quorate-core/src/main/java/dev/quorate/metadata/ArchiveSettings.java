@@ -29,6 +29,11 @@ public final class ArchiveSettings {
         return !view.settings().getOrDefault(ARCHIVE, "").isEmpty();
     }
 
+    /// Whether the cluster's archive has this id: it was neither stopped nor replaced.
+    public static boolean isOn(MetadataView view, String id) {
+        return view.settings().getOrDefault(ARCHIVE, "").endsWith("\n" + id);
+    }
+
     /// Whether the archive needs nothing more from a group that is being merged.
     public static boolean hasRead(MetadataView view, GroupId group) {
         return List.of(view.settings().getOrDefault(READ, "").split(","))

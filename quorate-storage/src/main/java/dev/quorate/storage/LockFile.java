@@ -33,6 +33,20 @@ public final class LockFile implements AutoCloseable {
     /// @return null if this or another process holds the lock
     /// @throws IOException if the directory does not exist or the file cannot be opened
     public static @Nullable LockFile tryLock(Path directory, String name) throws IOException {
+        return tryLock(directory, name, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    }
+
+    /// Whether this or another process holds the lock of a file. Does not create the file.
+    ///
+    /// @throws IOException if the file does not exist or cannot be opened
+    public static boolean isHeld(Path directory, String name) throws IOException {
+        try (LockFile free = tryLock(directory, name, StandardOpenOption.WRITE)) {
+            return free == null;
+        }
+    }
+
+    private static @Nullable LockFile tryLock(
+            Path directory, String name, StandardOpenOption... options) throws IOException {
         // symbolic links to the directory must not give a file two names
         Path path = directory.toRealPath().resolve(name);
         if (!HELD.add(path)) {
@@ -41,7 +55,7 @@ public final class LockFile implements AutoCloseable {
         FileChannel channel = null;
         boolean locked = false;
         try {
-            channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            channel = FileChannel.open(path, options);
             locked = channel.tryLock() != null;
         } catch (OverlappingFileLockException _) {
             // locked by another copy of this class: closing the channel would release that lock

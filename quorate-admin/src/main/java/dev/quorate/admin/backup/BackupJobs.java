@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class BackupJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
 
     private static final Duration CONFIRMED = Duration.ofSeconds(5);
+    private static final Duration CANCEL_WAIT = Duration.ofSeconds(3);
 
     private final Quorate node;
     private final Function<Throwable, @Nullable String> explanation;
@@ -218,13 +220,17 @@ public final class BackupJobs implements AutoCloseable {
 
     private String archived(Path target, int keep) throws IOException {
         BackupTargets.probe(target);
-        duties.startArchive(target);
-        ChangeArchive changes = archiveIn(target);
-        if (changes == null) {
-            throw new BackupFailed("the archive of changes could not begin: repeat the command");
+        // if another node becomes the archive's writer, it sees that the first backup is under way
+        try (UnfinishedBackup _ = UnfinishedBackup.begin(target)) {
+            duties.startArchive(target);
+            ChangeArchive changes = archiveIn(target);
+            if (changes == null) {
+                throw new BackupFailed(
+                        "the archive of changes could not begin: repeat the command");
+            }
+            changes.awaitStart();
+            return write(target, keep) + " All later changes are archived.";
         }
-        changes.awaitStart();
-        return write(target, keep) + " All later changes are archived.";
     }
 
     /// Ends the archive of changes and the schedule of backups in a directory. What they have
@@ -260,10 +266,25 @@ public final class BackupJobs implements AutoCloseable {
         });
     }
 
-    /// Leaves the archive and the schedule to other nodes, or to the next start of this one.
+    /// Leaves the archive and the schedule to other nodes, or to the next start of this one. A
+    /// running backup is cancelled, so that it removes its files.
     @Override
     public void close() {
         duties.close();
+        if (cancel("backup")) {
+            awaitEnd();
+        }
+    }
+
+    private synchronized void awaitEnd() {
+        long endNanos = System.nanoTime() + CANCEL_WAIT.toNanos();
+        try {
+            while (last.isRunning() && endNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Starts to load a backup into this cluster, which must have no keys.
@@ -404,6 +425,7 @@ public final class BackupJobs implements AutoCloseable {
         BackupProgress now = progress();
         synchronized (this) {
             last = now.ended(state, sentence);
+            notifyAll();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -282,7 +283,15 @@ final class ChangeArchive implements AutoCloseable {
 
     private void writeForCluster(DirectoryClaim claim) throws IOException, InterruptedException {
         BackupDirectory.requireTarget(backups, node.view().cluster());
-        String lineage = ArchiveSettings.lineage(node.wholeState().confirmed());
+        MetadataView view = node.wholeState().confirmed();
+        if (!ArchiveSettings.isOn(view, id)) {
+            // the last writer has released the claim because the archive was stopped
+            synchronized (this) {
+                isWriter = false;
+            }
+            return;
+        }
+        String lineage = ArchiveSettings.lineage(view);
         String lineageHash = Long.toHexString(Hash64.of(Bytes.utf8(lineage)));
         List<String> notes = DirectoryClaim.notes(claimFile(backups), id);
         ChangeWriter.Resumed resumed =
@@ -375,7 +384,7 @@ final class ChangeArchive implements AutoCloseable {
                 synchronized (this) {
                     problem = late;
                 }
-                if (isBackupDue()) {
+                if (closing.getCount() > 0 && isBackupDue()) {
                     backup.run();
                 }
             } while (!closing.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
@@ -444,6 +453,9 @@ final class ChangeArchive implements AutoCloseable {
         Instant now = Instant.now();
         Latest last = latest;
         if (last == null || !Files.exists(last.backup())) {
+            if (UnfinishedBackup.isWrittenIn(backups)) {
+                return false; // that backup may be the one that the sequence lacks
+            }
             last = latestOf(position); // it was deleted, or another node has taken one
             latest = last;
         }

@@ -5,6 +5,7 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.storage.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
@@ -21,6 +22,7 @@ final class UnfinishedBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UnfinishedBackup.class);
     private static final String PREFIX = ".unfinished-";
     private static final String LOCK = "lock";
+    private static final int ATTEMPTS = 3;
 
     private final Path parent;
     private final Path root;
@@ -36,18 +38,29 @@ final class UnfinishedBackup implements AutoCloseable {
     /// Creates the temporary directory, which only its owner can read.
     static UnfinishedBackup begin(Path parent) throws IOException {
         Files.createDirectories(parent);
-        Path root = Files.createTempDirectory(parent, PREFIX);
-        LockFile lock;
-        try {
-            lock = LockFile.tryLock(root, LOCK);
-        } catch (IOException failed) {
+        // until the lock is held, another node may take the directory for an abandoned one
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Path root = Files.createTempDirectory(parent, PREFIX);
+            try {
+                LockFile lock = LockFile.tryLock(root, LOCK);
+                if (lock != null) {
+                    return new UnfinishedBackup(parent, root, lock);
+                }
+            } catch (NoSuchFileException deleted) {
+                continue;
+            } catch (IOException failed) {
+                FileTree.delete(root);
+                throw failed;
+            }
             FileTree.delete(root);
-            throw failed;
         }
-        if (lock == null) {
-            throw new BackupFailed("another node has locked " + root + ": retry the backup");
-        }
-        return new UnfinishedBackup(parent, root, lock);
+        throw new BackupFailed("another node cleans up " + parent + ": retry the backup");
+    }
+
+    /// Whether some node is writing a backup in a directory.
+    static boolean isWrittenIn(Path parent) throws IOException {
+        return BackupDirectory.list(parent).stream()
+                .anyMatch(one -> isUnfinished(one) && !isAbandoned(one));
     }
 
     /// Whether a directory has a temporary name.
@@ -63,9 +76,9 @@ final class UnfinishedBackup implements AutoCloseable {
     }
 
     private static boolean isAbandoned(Path directory) {
-        try (LockFile free = LockFile.tryLock(directory, LOCK)) {
-            return free != null;
-        } catch (IOException readOnlyOrRenamed) {
+        try {
+            return !LockFile.isHeld(directory, LOCK);
+        } catch (IOException missingOrReadOnly) {
             return Files.exists(directory);
         }
     }

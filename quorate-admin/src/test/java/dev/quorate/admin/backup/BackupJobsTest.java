@@ -186,6 +186,9 @@ class BackupJobsTest {
             assertThat(problems(directory))
                     .contains(killed + " is incomplete")
                     .doesNotContain(files.path() + " ");
+            assertThat(killed)
+                    .as("a new file would make its writer's clean-up fail")
+                    .isEmptyDirectory();
             UnfinishedBackup.deleteAbandoned(directory);
             assertThat(BackupDirectory.list(directory)).containsExactly(files.path());
         }
@@ -263,6 +266,22 @@ class BackupJobsTest {
             assertThat(ended(jobs).sentence()).contains("cancelled");
             assertThat(backups).isEmptyDirectory();
             backup(jobs, backups);
+        }
+    }
+
+    @Test
+    void aNodeThatStopsLeavesNoUnfinishedBackup() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
+            BackupJobs jobs = jobs(node);
+            synchronized (jobs) { // the job cannot end before the stop
+                jobs.backup(backups);
+                jobs.close();
+            }
+
+            assertThat(ended(jobs).sentence()).contains("cancelled");
+            assertThat(backups).isEmptyDirectory();
         }
     }
 

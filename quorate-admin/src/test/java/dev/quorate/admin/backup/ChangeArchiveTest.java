@@ -36,6 +36,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -292,6 +293,57 @@ class ChangeArchiveTest {
         }
         assertThat(BackupDirectory.in(backups)).hasSize(2);
         assertThat(BackupReport.of(backups, new RestorePoint.LastBackup()).problems()).isEmpty();
+    }
+
+    @Test
+    void theArchiveTakesNoBackupWhileAnotherNodeWritesOne() throws Exception {
+        Path backups = directory.resolve("backups");
+        AtomicInteger requested = new AtomicInteger();
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
+            node.settings().set(ArchiveSettings.ARCHIVE, backups + "\nid");
+            UnfinishedBackup ofOtherNode = UnfinishedBackup.begin(backups);
+            try (ChangeArchive archive =
+                    new ChangeArchive(
+                            node,
+                            backups,
+                            "id",
+                            /* creates= */ true,
+                            requested::incrementAndGet,
+                            Exception::toString)) {
+                archive.awaitStart();
+                ChangePosition first = archive.position();
+                await("another round").atMost(LIMIT).until(() -> !first.equals(archive.position()));
+                assertThat(requested).hasValue(0);
+
+                ofOtherNode.close();
+                await("the failed backup is replaced")
+                        .atMost(LIMIT)
+                        .until(() -> requested.get() == 1);
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatHasNotSeenTheStopDoesNotTakeTheArchiveOver() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
+                ChangeArchive archive =
+                        new ChangeArchive(
+                                node,
+                                backups,
+                                "stopped",
+                                /* creates= */ true,
+                                () -> {},
+                                Exception::toString)) {
+            await("it has decided")
+                    .atMost(LIMIT)
+                    .until(() -> !archive.progress().isOn() || archive.position() != null);
+
+            assertThat(BackupDirectory.list(ChangePosition.directory(backups)))
+                    .allMatch(file -> ChangePosition.ofFile(file) == null);
+        }
     }
 
     /// The value of a string's row, which is a number.

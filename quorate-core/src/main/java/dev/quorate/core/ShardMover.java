@@ -29,7 +29,6 @@ final class ShardMover {
     /// does not reply do not count.
     private static final int MOVES_MAX = 16;
 
-    private static final int PIECE_BYTES = 256 << 10;
     private static final int TERM_SHIFT = 20;
     private static final long PAUSE_NANOS = 20_000_000;
     private static final long REQUEST_NANOS = 2_000_000_000;
@@ -49,6 +48,10 @@ final class ShardMover {
         // grows after each timeout: a machine may need long to encode a large key
         private long copyNanos = REQUEST_NANOS;
         private long retryAtNanos;
+
+        private final PieceSize pieceSize = new PieceSize();
+        private int sentBytes;
+        private long sentNanos;
 
         Running(ShardMove move, long term, boolean isAbandoned, long nowNanos) {
             this.isAbandoned = isAbandoned;
@@ -231,7 +234,7 @@ final class ShardMover {
                                 row.vshard(),
                                 one.move.attempt(),
                                 number,
-                                pieceBytes(),
+                                pieceBytes(one),
                                 metadata.view().version() >= ClusterVersion.V4,
                                 new ShardedStateMachine.Move(
                                         row.source(),
@@ -248,13 +251,20 @@ final class ShardMover {
     }
 
     /// A request may not take up more than a part of the room for requests.
-    private int pieceBytes() {
-        return Math.clamp(config.limits().requestBytesMax() / 8, 1, PIECE_BYTES);
+    private int pieceBytes(Running one) {
+        // without parts, a large piece that ends with a large value would not fit into an entry
+        int wanted =
+                metadata.view().version() < ClusterVersion.V4
+                        ? PieceSize.BYTES_MIN
+                        : one.pieceSize.bytes(running.size());
+        return Math.clamp(config.limits().requestBytesMax() / 8, 1, wanted);
     }
 
     private void send(Running one, GroupId group, Request.Kind kind, Bytes payload) {
         long id = ++lastRequest;
         one.request = id;
+        one.sentBytes = payload.length();
+        one.sentNanos = turn.now().nanos();
         one.copying = false;
         // the request is answered before
         one.retryAtNanos = turn.now().nanos() + 2 * REQUEST_NANOS;
@@ -275,10 +285,19 @@ final class ShardMover {
         for (Running one : running.values()) {
             if (one.request == answer.clientId()) {
                 one.request = 0;
+                resize(one, answer.outcome());
                 boolean goesOn = goesOn(one.move, answer.outcome());
                 one.retryAtNanos = turn.now().nanos() + (goesOn ? 0 : PAUSE_NANOS);
                 return;
             }
+        }
+    }
+
+    private void resize(Running one, Outcome outcome) {
+        if (!(outcome instanceof Outcome.Applied done)) {
+            one.pieceSize.shrink();
+        } else if (done.group().equals(one.move.move().target())) {
+            one.pieceSize.applied(one.sentBytes, turn.now().nanos() - one.sentNanos);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Limits;
 import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,9 @@ final class ShardCopies {
     /// A piece is split if it exceeds the requested size by this factor. Parts are written twice,
     /// so the largest value of the key-value store stays below it.
     private static final int SPLIT_FACTOR = 6;
+
+    /// A larger piece is always split. The rest of an entry is for the lengths of its results.
+    private static final int UNSPLIT_BYTES_MAX = Limits.COMMAND_BYTES_MAX - (768 << 10);
 
     private static final int PART_BYTES_MIN = 256;
 
@@ -105,7 +109,8 @@ final class ShardCopies {
         boolean isLast = piece.isLast() && bytes < request.bytesMax();
         int partBytes = Math.max(PART_BYTES_MIN, request.bytesMax());
         if (!request.maySplit()
-                || (long) bytes + piece.content().length() <= (long) SPLIT_FACTOR * partBytes) {
+                || (long) bytes + piece.content().length()
+                        <= Math.min(UNSPLIT_BYTES_MAX, (long) SPLIT_FACTOR * partBytes)) {
             return copied(request, sessions, piece.content(), results, isLast);
         }
         ShardTable shards = sessions.shards();

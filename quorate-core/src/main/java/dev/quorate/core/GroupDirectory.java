@@ -25,5 +25,8 @@ interface GroupDirectory {
     /// An error message about a group, with its missing voters if it has lost its quorum.
     String explain(String sentence, GroupId group);
 
+    /// Whether this node has a route to another one, direct or relayed.
+    boolean reaches(NodeId node);
+
     void touched(GroupReplica group);
 }

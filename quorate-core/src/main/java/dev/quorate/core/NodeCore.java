@@ -610,6 +610,11 @@ public final class NodeCore {
         }
 
         @Override
+        public boolean reaches(NodeId node) {
+            return outages.reaches(node);
+        }
+
+        @Override
         public boolean mayExist(GroupId group) {
             // another node may have applied the creation of new groups already
             long next = view().routing().nextGroup().value();

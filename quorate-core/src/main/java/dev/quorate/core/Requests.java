@@ -49,6 +49,7 @@ final class Requests {
     private final ArrayDeque<Request> reroutes = new ArrayDeque<>();
     private final RequestBatcher writes = new RequestBatcher();
     private final RequestBatcher reads = new RequestBatcher();
+    private final HeldReplies unsent = new HeldReplies();
     private long lastId;
     private long nextSweepNanos;
     private @Nullable String closed;
@@ -394,8 +395,10 @@ final class Requests {
         request.parked(turn.now().nanos());
     }
 
-    /// The link to a node is back: requests parked for its groups are routed again.
+    /// The link to a node is back: its replies are sent, and requests parked for its groups are
+    /// routed again.
     void linkUp(NodeId peer) {
+        unsent.take(peer).forEach(reply -> turn.emit(new NodeEffect.Send(peer, reply)));
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && peer.equals(leaderOf(request.group()))) {
                 reroutes.add(request);
@@ -503,6 +506,7 @@ final class Requests {
     /// Answers requests that have waited too long.
     void sweep() {
         long now = turn.now().nanos();
+        unsent.expire(now);
         if (table.size() == 0 || now - nextSweepNanos < 0) {
             return;
         }
@@ -636,10 +640,13 @@ final class Requests {
         }
         if (origin == null) {
             turn.emit(new NodeEffect.Reply(request.clientId(), outcome));
+            return;
+        }
+        PeerMessage.Answer reply = new PeerMessage.Answer(request.clientId(), outcome);
+        if (directory.reaches(origin)) {
+            turn.emit(new NodeEffect.Send(origin, reply));
         } else {
-            turn.emit(
-                    new NodeEffect.Send(
-                            origin, new PeerMessage.Answer(request.clientId(), outcome)));
+            unsent.add(origin, reply, request.deadlineNanos());
         }
     }
 

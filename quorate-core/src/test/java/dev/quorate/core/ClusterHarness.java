@@ -458,6 +458,12 @@ final class ClusterHarness {
                         List.copyOf(node.gone),
                         List.copyOf(node.lost),
                         node.kept));
+        for (HarnessNode peer : nodes.values()) {
+            if (peer != node && peer.core != null) {
+                node.inputs.add(new NodeInput.LinkChanged(peer.id, true));
+                peer.inputs.add(new NodeInput.LinkChanged(node.id, true));
+            }
+        }
     }
 
     private void turn(HarnessNode node) {

@@ -59,8 +59,6 @@ final class CutLinksRun {
             register = FIRST_REGISTER + group.value() - 1;
         }
 
-        /// Called when routes exist: a reply for which a restarted node has no route yet is lost
-        /// unnoticed (ADR 75).
         void resume() {
             if (node.isUp() && node.incarnation() != boot) {
                 boot = node.incarnation();
@@ -196,13 +194,13 @@ final class CutLinksRun {
     }
 
     private void requireService() {
+        clients.forEach(PatientClient::resume);
         simulation.run(SWITCH);
         // after a restart, links are dialled first
         requireRoutes(
                 "a route between nodes that share a neighbour",
                 Duration.ofSeconds(1),
                 (from, to) -> !exchange(from, to) || works(from, to));
-        clients.forEach(PatientClient::resume);
         round++;
         Duration limit = config.timing().election().multipliedBy(ELECTIONS_MAX);
         boolean isMeshed = pairs(nodes, this::exchange);

@@ -299,6 +299,14 @@ public enum Scenario {
             SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
             return new CutLinksRun(simulation(draw, config), config, draw.random).play();
         }
+    },
+    /// Paths that begin to drop large packets silently.
+    NARROW_PATHS {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
+            return new NarrowPathsRun(simulation(draw, config), config, draw.random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

@@ -1,5 +1,6 @@
 package dev.quorate.sim.cluster;
 
+import dev.quorate.relay.PacketLosses;
 import dev.quorate.relay.RouteProbe;
 import dev.quorate.relay.Router;
 import dev.quorate.sim.Prng;
@@ -7,8 +8,10 @@ import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +33,15 @@ public final class SimRoutes {
     private final Map<NodeId, Long> congestedUntilNanos = new TreeMap<>();
     private long losses;
 
+    /// The largest payload that each path carries, by its first and last node; null in scenarios
+    /// that do not simulate packets.
+    private int @Nullable [][] pathBytes;
+
     /// A connection that one process has dialled.
     private static final class SimLink {
         final RoutingProcess peer;
         long heardNanos;
+        @Nullable SimPackets packets;
 
         SimLink(RoutingProcess peer, long nowNanos) {
             this.peer = peer;
@@ -148,9 +156,70 @@ public final class SimRoutes {
             process.router.pinged(process.nanos(), id);
             travel(process, id, _ -> process.node.plan(delayNanos(), () -> echo(process, link)));
         } else if (peer != null && connects && !peer.node.isPaused()) {
-            process.links.put(id, new SimLink(peer, world.nowNanos()));
+            SimLink opened = new SimLink(peer, world.nowNanos());
+            process.links.put(id, opened);
+            if (pathBytes != null) {
+                opened.packets = new SimPackets(pathBytes(process.node.id(), id), random);
+                watchPackets(process, opened, opened.packets);
+            }
             process.router.linkUp(process.nanos(), id, true);
         }
+    }
+
+    private void watchPackets(RoutingProcess process, SimLink link, SimPackets packets) {
+        NodeId id = link.peer.node.id();
+        if (!link.equals(process.links.get(id))) {
+            return;
+        }
+        if (packets.isBlackHole()) {
+            process.links.remove(id);
+            process.router.linkDown(process.nanos(), id, "its large packets do not arrive");
+        } else {
+            process.node.plan(
+                    PacketLosses.INTERVAL_NANOS, () -> watchPackets(process, link, packets));
+        }
+    }
+
+    /// Like [#travel], for messages, which may fill a packet.
+    private void sendMessages(RoutingProcess from, NodeId to, Arrival arrival) {
+        SimLink link = from.links.get(to);
+        if (link == null
+                || link.packets == null
+                || link.packets.send(pathBytes(from.node.id(), to))) {
+            travel(from, to, arrival);
+        }
+    }
+
+    private int pathBytes(NodeId from, NodeId to) {
+        return Objects.requireNonNull(pathBytes)[(int) from.value() - 1][(int) to.value() - 1];
+    }
+
+    /// Simulates packets, and allows large ones. Call it before the first node starts.
+    public void useLargePackets() {
+        pathBytes = new int[nodes.size()][nodes.size()];
+        for (int[] row : pathBytes) {
+            Arrays.fill(row, SimPackets.PAYLOAD_BYTES);
+        }
+    }
+
+    /// From now on, one direction of a path silently drops packets with a larger payload.
+    public void narrow(NodeId from, NodeId to, int bytes) {
+        world.event(0, "packets from " + from + " to " + to + " may have " + bytes + " bytes");
+        Objects.requireNonNull(pathBytes)[(int) from.value() - 1][(int) to.value() - 1] =
+                Math.min(bytes, pathBytes(from, to));
+    }
+
+    /// Whether a connection still sends packets that its path drops.
+    public boolean hasOversizedPackets() {
+        return processes.values().stream()
+                .anyMatch(from ->
+                        from.links.values().stream()
+                                .anyMatch(link ->
+                                        link.packets != null
+                                                && link.packets.packetBytes()
+                                                        > pathBytes(
+                                                                from.node.id(),
+                                                                link.peer.node.id())));
     }
 
     private void echo(RoutingProcess process, SimLink link) {
@@ -188,10 +257,10 @@ public final class SimRoutes {
             return;
         }
         if (hop.equals(to)) {
-            travel(sender, to, _ -> delivery.run());
+            sendMessages(sender, to, _ -> delivery.run());
             return;
         }
-        travel(
+        sendMessages(
                 sender,
                 hop,
                 relay -> {
@@ -200,7 +269,7 @@ public final class SimRoutes {
                         relay.router.dropped(to);
                         return;
                     }
-                    travel(
+                    sendMessages(
                             relay,
                             to,
                             target -> {

@@ -1,5 +1,6 @@
 package dev.quorate.transport.quic;
 
+import dev.quorate.relay.PacketLosses;
 import dev.quorate.transport.Links;
 import dev.quorate.transport.LinksOptions;
 import dev.quorate.transport.failure.BindFailure;
@@ -38,8 +39,6 @@ import org.slf4j.LoggerFactory;
 /// Uses batched reads (`recvmmsg`) and segmented writes (GSO) with epoll, and plain NIO on other
 /// systems.
 final class UdpSocket {
-    /// Every path that QUIC allows carries this payload (RFC 9000, section 14).
-    static final int PAYLOAD_BYTES_MIN = 1_200;
 
     /// Linux's `IP_MTU_DISCOVER` and `IPV6_MTU_DISCOVER`. With the value `IP_PMTUDISC_DO` no packet
     /// is fragmented, so a probe cannot arrive in pieces.
@@ -133,7 +132,7 @@ final class UdpSocket {
     /// Whether connections search for the path's MTU. Loopback carries every size.
     private static boolean probesMtu(LinksOptions options) {
         InetAddress host = options.bind().getAddress();
-        return options.udpPayloadBytes() > PAYLOAD_BYTES_MIN
+        return options.udpPayloadBytes() > PacketLosses.PAYLOAD_BYTES_MIN
                 && (host == null || !host.isLoopbackAddress());
     }
 

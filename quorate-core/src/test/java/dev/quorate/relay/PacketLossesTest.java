@@ -1,11 +1,11 @@
-package dev.quorate.transport.quic;
+package dev.quorate.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class BlackHoleDetectorTest {
-    private final BlackHoleDetector detector = new BlackHoleDetector();
+class PacketLossesTest {
+    private final PacketLosses detector = new PacketLosses();
     private long sent;
     private long lost;
     private long received;

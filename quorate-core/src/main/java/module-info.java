@@ -39,6 +39,11 @@ module dev.quorate.core {
             dev.quorate.storage;
     exports dev.quorate.metadata.rules to
             dev.quorate.node;
+    exports dev.quorate.read to
+            dev.quorate.admin,
+            dev.quorate.kv,
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.recovery to
             dev.quorate.node,
             quorate.app;

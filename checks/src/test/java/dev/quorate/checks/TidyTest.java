@@ -59,6 +59,17 @@ class TidyTest {
     private static final Pattern UNORDERED_LOOP =
             Pattern.compile("for \\(.* : (Set|Map)\\.(of|copyOf)\\(");
 
+    /// Recognises one of Quorate's own requests by its prefix, or decodes it.
+    private static final Pattern PREFIX_TEST =
+            Pattern.compile(
+                    "Of(Entry|Query)\\.find\\(|[!=]="
+                        + " Prefixes\\.|\\b(SessionCommand|ShardChange|TransactionEntry|CheckEntry)(\\.|::)decode\\b|\"dev\\.quorate\\.\\w+/\\d");
+
+    /// The two decoders, the codecs that they call, and those of kept rows that contain a step.
+    private static final Pattern MAY_TEST_PREFIXES =
+            Pattern.compile(
+                    "(Prefixes|GroupEntry|GroupQuery|SessionCommand|ShardChange|TransactionEntry|ShardRow|LockRows|LoadParts)\\.java");
+
     private static final Pattern TYPE =
             Pattern.compile(
                     "^(?:public |final |abstract |sealed )*(?:class|record|enum|interface) (\\w+)");
@@ -178,6 +189,12 @@ class TidyTest {
             Matcher word = PRIVATE_WORDS.matcher(line);
             if (relative.toString().contains("src/main") && word.find()) {
                 violations.add(where + "'" + word.group(1) + "' is not a word of the field");
+            }
+            if (relative.toString().contains("src/main")
+                    && PREFIX_TEST.matcher(line).find()
+                    && !MAY_TEST_PREFIXES.matcher(file.getFileName().toString()).matches()) {
+                violations.add(
+                        where + "tests a prefix; switch over GroupEntry or GroupQuery instead");
             }
             Matcher type = TYPE.matcher(line);
             if (type.find() && BANNED_NAMES.stream().anyMatch(type.group(1)::endsWith)) {

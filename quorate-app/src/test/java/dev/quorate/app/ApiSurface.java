@@ -42,6 +42,7 @@ final class ApiSurface {
                     "service.GrowthQuery",
                     "service.ServiceHeap",
                     "service.Spool",
+                    "types.Prefixes",
                     "types.PrintableText",
                     "service.SnapshotQuery",
                     "service.WorkingKey");

@@ -64,6 +64,7 @@ class ArchitectureTest {
                     "NodeAdmin names admin.http.AdminServer$TlsListener",
                     "Quorate names node.health.HealthMonitor",
                     "Quorate names transaction.TransactionStatus",
+                    "ReplicatedGroup names read.GroupQuery",
                     "StateRestore names backup.MetadataRestore");
 
     @Test

@@ -134,6 +134,9 @@ public interface StateMachine extends AutoCloseable {
     }
 
     /// Answers a read from the applied state without changing it.
+    ///
+    /// Queries that begin with 0xFC or 0xFD, a length of four bytes and one of five texts
+    /// `dev.quorate.…` are reserved: their callers get `INVALID`.
     Bytes query(Bytes query, QueryContext context);
 
     /// The log time at which the machine needs a tick, or [Long#MAX_VALUE]. Read after each batch,

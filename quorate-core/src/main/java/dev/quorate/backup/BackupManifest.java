@@ -1,5 +1,6 @@
 package dev.quorate.backup;
 
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

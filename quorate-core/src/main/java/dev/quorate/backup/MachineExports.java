@@ -3,56 +3,54 @@ package dev.quorate.backup;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Answers each [LaneQuery] for one machine, and keeps its open exports. One lane owns it.
+/// Answers the queries of backups for an application's machine. One lane owns it.
 public final class MachineExports {
     /// Each may hold a copy of the state; two, so that backups on two nodes do not end each other.
-    private static final int EXPORTS_MAX = 2;
-
-    private static final long IDLE_MICROS = 600_000_000;
+    private static final HeldViews.Kind<Export> KIND =
+            new HeldViews.Kind<>(Export.class, 2, ExportRequest.LEASE_NANOS);
 
     private final StateMachine machine;
     private final Runnable closeCopies;
-    private final LinkedHashMap<Long, Export> exports = new LinkedHashMap<>();
+    private final HeldViews views;
 
     /// Creates the exports of a machine.
     ///
     /// @param closeCopies ends the copies of moves, which then begin again
-    public MachineExports(StateMachine machine, Runnable closeCopies) {
+    public MachineExports(StateMachine machine, HeldViews views, Runnable closeCopies) {
+        this.views = views;
         this.machine = machine;
         this.closeCopies = closeCopies;
     }
 
-    /// Answers a query for which [LaneQuery#isOne] is true.
-    public Bytes answer(Bytes query, StateMachine.QueryContext context) {
-        if (query.equals(LaneQuery.FORMATS)) {
-            List<String> formats =
-                    machine instanceof ShardedStateMachine sharded
-                            ? sharded.backupFormats()
-                            : List.of();
-            return new BytesWriter().list(formats.stream().map(Bytes::utf8).toList()).finish();
-        }
-        ExportRequest request = LaneQuery.request(query);
-        Export export = exports.get(request.number());
-        if (export != null) {
-            export.usedMicros = context.nowMicros();
-        }
+    /// The encoded backup formats of the machine.
+    public Bytes formats() {
+        List<String> formats =
+                machine instanceof ShardedStateMachine sharded
+                        ? sharded.backupFormats()
+                        : List.of();
+        return new BytesWriter().list(formats.stream().map(Bytes::utf8).toList()).finish();
+    }
+
+    /// Answers a request.
+    public Bytes answer(ExportRequest request, StateMachine.QueryContext context) {
+        Export export = views.use(KIND, request.number());
         return switch (request) {
-            // a retry must not replace the state by a later one
             case ExportRequest.Open(long number) ->
-                    (export == null ? open(number, context) : export).opened.encode();
+                    views.open(KIND, number, () -> open(context)).opened.encode();
             case ExportRequest.Read read ->
                     (export == null ? ExportRequest.Page.UNKNOWN : export.read(read)).encode();
             case ExportRequest.End(long number) -> {
-                end(number);
+                views.release(KIND, number);
                 yield Bytes.EMPTY;
             }
             case ExportRequest.RecordChanges _, ExportRequest.ReadChanges _ ->
@@ -60,58 +58,40 @@ public final class MachineExports {
         };
     }
 
-    private Export open(long number, StateMachine.QueryContext context) {
-        if (exports.size() == EXPORTS_MAX) {
-            end(exports.sequencedKeySet().getFirst());
-        }
+    private Export open(StateMachine.QueryContext context) {
         ShardedStateMachine sharded = (ShardedStateMachine) machine;
         StateExport state = sharded.openExport();
         if (state == null) {
             closeCopies.run();
             state = new CopiedState(sharded);
         }
-        Export export = new Export(state, context);
-        exports.put(number, export);
-        return export;
-    }
-
-    private void end(long number) {
-        Export ended = exports.remove(number);
-        if (ended != null) {
-            ended.state.close();
-        }
-    }
-
-    /// Ends the exports that are not read any more, because their backup's node has stopped.
-    public void endIdle(long nowMicros) {
-        exports.entrySet().stream()
-                .filter(one -> nowMicros - one.getValue().usedMicros > IDLE_MICROS)
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(this::end);
+        return new Export(state, context);
     }
 
     /// Ends all exports.
     public void close() {
-        List.copyOf(exports.keySet()).forEach(this::end);
+        views.release(KIND);
     }
 
-    private static final class Export {
+    private static final class Export implements HeldViews.View {
         private static final int UNDIVIDED = -1;
 
         private final StateExport state;
         private final ExportRequest.Opened opened;
         private final Map<Integer, Pages> reading = new TreeMap<>();
-        private long usedMicros;
 
         Export(StateExport state, StateMachine.QueryContext context) {
             this.state = state;
             opened = new ExportRequest.Opened(state.keys(), context.appliedMicros());
-            usedMicros = context.nowMicros();
+        }
+
+        @Override
+        public void close() {
+            state.close();
         }
 
         ExportRequest.Page read(ExportRequest.Read read) {
-            LaneQuery.Cursor at = LaneQuery.Cursor.decode(read.from());
+            ExportRequest.Cursor at = ExportRequest.Cursor.decode(read.from());
             int part = at.isUndivided() ? UNDIVIDED : read.vshard().value();
             if (at.page() == 0) {
                 reading.put(
@@ -129,7 +109,9 @@ public final class MachineExports {
             Bytes rows = pages.next(read.bytesMax());
             if (pages.hasNext()) {
                 return new ExportRequest.Page(
-                        true, new LaneQuery.Cursor(at.isUndivided(), pages.count).encode(), rows);
+                        true,
+                        new ExportRequest.Cursor(at.isUndivided(), pages.count).encode(),
+                        rows);
             }
             reading.remove(part);
             return new ExportRequest.Page(true, Bytes.EMPTY, rows);

@@ -1,12 +1,12 @@
 package dev.quorate.check;
 
-import dev.quorate.raft.Entry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CheckEntry {
     /// The cluster version from which on replicas are compared and these entries may be in a log.
     int VERSION = ClusterVersion.V4;
-
-    /// First byte of the payload.
-    int FORMAT = 3;
 
     /// Each replica opens a view of its state here, for a digest.
     ///
@@ -41,21 +38,9 @@ public sealed interface CheckEntry {
         }
     }
 
-    /// Whether the payload of a session entry is one of these.
-    static boolean isOne(Bytes payload) {
-        return !payload.isEmpty() && payload.at(0) == FORMAT;
-    }
-
-    /// The content of a log entry; null if it is of another kind.
-    static @Nullable CheckEntry in(Entry entry) {
-        return entry.kind() == Entry.Kind.SESSION_COMMAND && isOne(entry.payload())
-                ? decode(entry.payload())
-                : null;
-    }
-
     /// The payload.
     default Bytes encode() {
-        BytesWriter out = new BytesWriter().u8(FORMAT);
+        BytesWriter out = new BytesWriter().u8(Prefixes.OfEntry.CHECK.code());
         return switch (this) {
             case Compare(int version) -> out.u8(version < ClusterVersion.V5 ? 0 : 2).finish();
             case Replace(long repair, Member source) ->
@@ -67,7 +52,7 @@ public sealed interface CheckEntry {
         };
     }
 
-    /// Decodes a payload for which [#isOne] is true.
+    /// Decodes what [#encode] wrote.
     ///
     /// @throws IllegalArgumentException if it is malformed
     static CheckEntry decode(Bytes payload) {

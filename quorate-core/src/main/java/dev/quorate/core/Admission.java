@@ -2,10 +2,10 @@ package dev.quorate.core;
 
 import dev.quorate.core.NodeInput.Room;
 import dev.quorate.raft.RaftMessage;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.session.ResultBudget;
-import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
-import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.RequestId;
@@ -107,17 +107,17 @@ final class Admission {
     /// The results that the group will keep because of a write.
     private static List<SessionKey> resultsOf(Request write) {
         if (!(write.transaction() instanceof TransactionEntry.Lock lock)) {
-            boolean isKept =
-                    write.kind() == Request.Kind.SESSION_WRITE
-                            && SessionCommand.isOne(write.payload());
-            return isKept ? List.of(SessionCommand.keyOf(write.payload())) : List.of();
+            return write.entry() instanceof GroupEntry.SessionWrite kept
+                    ? List.of(kept.key())
+                    : List.of();
         }
         List<SessionKey> keys = new ArrayList<>();
         VShardId home = lock.attempt().home();
         if (lock.slots().vshards().contains(home)) {
             keys.add(SessionKey.ofDecision(lock.attempt()));
         }
-        if (lock.queries().stream().anyMatch(SlotQuery::isOne)) {
+        if (lock.queries().stream()
+                .anyMatch(one -> GroupQuery.decode(one) instanceof GroupQuery.Slots)) {
             keys.add(SessionKey.of(new RequestId(0, 0), home));
         }
         return keys;

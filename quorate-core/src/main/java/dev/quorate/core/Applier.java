@@ -6,8 +6,10 @@ import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckTable;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.Tick;
 import java.util.List;
+import java.util.Objects;
 
 /// Access to a group's state machine, which runs on a lane of the shell or inside the node (group
 /// 0).
@@ -48,7 +50,7 @@ interface Applier {
         @Override
         public void apply(GroupReplica group, List<Entry> entries) {
             for (int i = 0; i < entries.size(); i++) {
-                if (CheckEntry.in(entries.get(i)) instanceof CheckEntry.Replace replace
+                if (GroupEntry.checkIn(entries.get(i)) instanceof CheckEntry.Replace replace
                         && !replace.spares(
                                 group.record().self(),
                                 new CheckTable(metadata.view()).repair(group.id()))) {
@@ -70,7 +72,7 @@ interface Applier {
                     new NodeEffect.Query(
                             request.id(),
                             group.id(),
-                            request.payload(),
+                            Objects.requireNonNull(request.query()),
                             request.position().index(),
                             request.stampMicros(),
                             asOfMicros,

@@ -9,7 +9,7 @@ import dev.quorate.placement.DiskSpace;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.RaftMessage;
-import dev.quorate.session.SessionCommand;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -156,14 +156,12 @@ final class DiskReserve {
 
     /// The steps of a transaction do not show what it does; its sender examines it.
     private boolean grows(Request write) {
-        Bytes payload = write.payload();
-        if (write.kind() == Request.Kind.WRITE) {
-            return mayGrow.test(payload);
-        }
-        return ShardChange.isOne(payload)
-                ? ShardChange.decode(payload) instanceof ShardChange.Load
-                : SessionCommand.isOne(payload)
-                        && mayGrow.test(SessionCommand.decode(payload).command());
+        return switch (write.entry()) {
+            case null -> mayGrow.test(write.payload());
+            case GroupEntry.SessionWrite once -> mayGrow.test(once.command());
+            case GroupEntry.Move(ShardChange change) -> change instanceof ShardChange.Load;
+            case GroupEntry.Transaction _, GroupEntry.Check _, GroupEntry.Malformed _ -> false;
+        };
     }
 
     /// Whether a follower accepts a message. It keeps the last of its reserve for group 0 and for

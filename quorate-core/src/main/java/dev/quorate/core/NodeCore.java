@@ -486,15 +486,8 @@ public final class NodeCore {
     }
 
     private void accept(@Nullable NodeId origin, long id, Content content) {
-        Outcome refusal = check.refusal(content, view().version(), origin != null);
-        if (refusal != null) {
-            turn.emit(
-                    origin == null
-                            ? new NodeEffect.Reply(id, refusal)
-                            : new NodeEffect.Send(origin, new PeerMessage.Answer(id, refusal)));
-            return;
-        }
-        requests.acceptInBatch(origin, id, content);
+        requests.acceptInBatch(
+                origin, id, content, request -> check.refusal(request, view().version()));
     }
 
     // ---- results of the lanes -------------------------------------------------------------------

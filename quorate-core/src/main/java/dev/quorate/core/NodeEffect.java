@@ -11,8 +11,8 @@ import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.transaction.CoordinatorEffect;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
@@ -100,7 +100,7 @@ public sealed interface NodeEffect {
     record Query(
             long requestId,
             GroupId group,
-            Bytes query,
+            GroupQuery query,
             long appliedIndex,
             long appliedMicros,
             long asOfMicros,
@@ -108,27 +108,6 @@ public sealed interface NodeEffect {
             RoutingTable routing,
             long closedMicros)
             implements ForStateMachine {
-        /// A query that waits for all transactions that may have written the requested state.
-        public Query(
-                long requestId,
-                GroupId group,
-                Bytes query,
-                long appliedIndex,
-                long appliedMicros,
-                long asOfMicros,
-                long deadlineNanos,
-                RoutingTable routing) {
-            this(
-                    requestId,
-                    group,
-                    query,
-                    appliedIndex,
-                    appliedMicros,
-                    asOfMicros,
-                    deadlineNanos,
-                    routing,
-                    asOfMicros);
-        }
 
         /// Whether a vShard may have moved without this replica having applied that. The caller of
         /// a read of earlier data may even know of a first move before this node does.

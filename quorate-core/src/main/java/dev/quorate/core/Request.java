@@ -3,12 +3,12 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Served;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
-import dev.quorate.session.SessionCommand;
-import dev.quorate.shard.ShardChange;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.RecordedQuery;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.LockGate;
 import dev.quorate.transaction.SlotQuery;
@@ -146,6 +146,8 @@ final class Request {
     private final @Nullable NodeId origin;
     private final long clientId;
     private final Content content;
+    private final @Nullable GroupEntry entry;
+    private final @Nullable GroupQuery query;
 
     private Stage stage = Stage.PARKED;
     private long parkedSinceNanos;
@@ -158,7 +160,7 @@ final class Request {
     private long leaseTerm;
     private boolean leaseRefused;
     private @Nullable String doubt;
-    private @Nullable TransactionEntry transaction;
+
     private LockGate.@Nullable Need need;
     private RequestBatcher.@Nullable Batch batch;
     private boolean hasEnded;
@@ -171,6 +173,8 @@ final class Request {
         this.origin = origin;
         this.clientId = clientId;
         this.content = content;
+        entry = content.kind() == Kind.SESSION_WRITE ? GroupEntry.decode(content.payload()) : null;
+        query = content.kind() == Kind.READ ? GroupQuery.decode(content.payload()) : null;
         this.served = content.kind() == Kind.READ ? Served.LINEARIZABLE : Served.WRITTEN;
     }
 
@@ -210,6 +214,16 @@ final class Request {
 
     Bytes payload() {
         return content.payload();
+    }
+
+    /// The decoded payload of a session write; otherwise null.
+    @Nullable GroupEntry entry() {
+        return entry;
+    }
+
+    /// The decoded payload of a read; otherwise null.
+    @Nullable GroupQuery query() {
+        return query;
     }
 
     Reach reach() {
@@ -295,9 +309,11 @@ final class Request {
 
     /// Whether it is sent to a new leader without waiting for the reply of the earlier one.
     boolean followsLeader() {
-        return kind() == Kind.READ
-                || transaction() != null
-                || (kind() == Kind.SESSION_WRITE && SessionCommand.isOne(payload()));
+        return switch (entry) {
+            case null -> kind() == Kind.READ;
+            case GroupEntry.SessionWrite _, GroupEntry.Transaction _ -> true;
+            case GroupEntry.Move _, GroupEntry.Check _, GroupEntry.Malformed _ -> false;
+        };
     }
 
     private PeerMessage.RequestKind onTheWire() {
@@ -324,35 +340,26 @@ final class Request {
 
     /// The log time that a transaction or the hand-over of a vShard gives to an entry; 0 for none.
     static long givenStamp(Entry entry) {
-        long afterMicros =
-                entry.kind() == Entry.Kind.SESSION_COMMAND ? afterMicros(entry.payload()) : 0;
+        GroupEntry decoded = GroupEntry.in(entry);
+        long afterMicros = decoded == null ? 0 : decoded.afterMicros();
         return afterMicros == 0 ? 0 : afterMicros + 1;
     }
 
-    private static long afterMicros(Bytes payload) {
-        return TransactionEntry.isOne(payload)
-                ? TransactionEntry.afterMicros(payload)
-                : ShardChange.afterMicros(payload);
-    }
-
     /// The input that proposes it as an entry of this kind.
-    RaftInput.Propose proposal(Entry.Kind entry) {
-        long afterMicros = entry == Entry.Kind.SESSION_COMMAND ? afterMicros(payload()) : 0;
-        return new RaftInput.Propose(id, entry, payload(), afterMicros);
+    RaftInput.Propose proposal(Entry.Kind kind) {
+        return new RaftInput.Propose(id, kind, payload(), entry == null ? 0 : entry.afterMicros());
     }
 
     /// The other node for whose replica a read of this node is meant; null for any replica.
     @Nullable NodeId addressee() {
-        RecordedQuery query =
-                kind() == Kind.READ && origin() == null && reach() == NodeInput.Reach.FORWARD
-                        ? RecordedQuery.in(payload())
-                        : null;
-        return query == null ? null : query.replica();
+        return query instanceof RecordedQuery recorded && origin == null && reach() == Reach.FORWARD
+                ? recorded.replica()
+                : null;
     }
 
     /// Whether a read may go to the leader in place of the replica that it was sent to.
     boolean mayChangeReplica() {
-        return reach() != Reach.HERE && RecordedQuery.in(payload()) == null;
+        return reach() != Reach.HERE && !(query instanceof RecordedQuery);
     }
 
     /// Why no leader could take it.
@@ -441,20 +448,14 @@ final class Request {
 
     /// The step of a transaction that it carries; null for none.
     @Nullable TransactionEntry transaction() {
-        if (transaction == null
-                && kind() == Kind.SESSION_WRITE
-                && TransactionEntry.isOne(payload())) {
-            transaction = TransactionEntry.decode(payload());
-        }
-        return transaction;
+        return entry instanceof GroupEntry.Transaction(TransactionEntry step) ? step : null;
     }
 
     /// Whether locks are held until it is done. No limit on load refuses it, since waiting requests
     /// could then block their own release (rule R34).
     boolean leadsToRelease() {
-        return kind() == Kind.READ
-                ? SlotQuery.isUnderGrant(payload())
-                : transaction() != null && !(transaction instanceof TransactionEntry.Lock);
+        return query instanceof GroupQuery.Slots(SlotQuery.UnderGrant _)
+                || (transaction() != null && !(transaction() instanceof TransactionEntry.Lock));
     }
 
     /// What it waits for at the gate; null if it need not pass the gate.
@@ -469,13 +470,13 @@ final class Request {
     /// Its entry of this log time was not applied, because transactions use some of its slots.
     void metLock(SlotSet slots, long entryMicros) {
         if (need == null) {
-            boolean isMove = kind() == Kind.SESSION_WRITE && ShardChange.isOne(payload());
+
             need =
                     new LockGate.Need(
                             slots,
                             new Age(entryMicros, 0),
                             null,
-                            isMove ? slots.vshards().getFirst() : null);
+                            entry instanceof GroupEntry.Move ? slots.vshards().getFirst() : null);
         }
     }
 

@@ -4,14 +4,14 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.core.Request.Content;
+import dev.quorate.check.CheckEntry;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataFormatException;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.session.LoadParts;
-import dev.quorate.session.SessionCommand;
 import dev.quorate.shard.ShardChange;
-import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -32,16 +32,16 @@ final class RequestCheck {
     /// The refusal of a request; null if it is valid.
     ///
     /// @param clusterVersion the cluster version, as far as this node has applied it
-    /// @param isForwarded whether another node has accepted the request
-    @Nullable Rejected refusal(Content content, int clusterVersion, boolean isForwarded) {
-        String problem = problem(content.group(), content.kind(), content.payload());
+
+    @Nullable Rejected refusal(Request request, int clusterVersion) {
+        String problem = problem(request);
         if (problem != null) {
             return new Rejected(Code.INVALID, Retry.NEVER, /* leader= */ null, problem);
         }
         return refusalOfVersion(
-                () -> versionNeeded(content),
+                () -> versionNeeded(request),
                 clusterVersion,
-                isForwarded && !content.group().equals(GroupId.METADATA));
+                request.origin() != null && !request.group().equals(GroupId.METADATA));
     }
 
     /// The refusal of a command that a transaction writes; null if it may be in a log.
@@ -81,24 +81,22 @@ final class RequestCheck {
                                 .formatted(needed, clusterVersion));
     }
 
-    private int versionNeeded(Content content) {
-        if (!content.kind().isWrite()) {
+    private int versionNeeded(Request request) {
+        if (!request.kind().isWrite()) {
             return 1;
         }
-        if (content.group().equals(GroupId.METADATA)) {
-            return MetadataCodec.versionOf(MetadataCodec.decode(content.payload()));
+        if (request.group().equals(GroupId.METADATA)) {
+            return MetadataCodec.versionOf(MetadataCodec.decode(request.payload()));
         }
-        if (content.kind() == Kind.SESSION_WRITE && ShardChange.isOne(content.payload())) {
-            ShardChange change = ShardChange.decode(content.payload());
-            return LoadParts.isPart(change) ? ClusterVersion.V4 : change.since();
-        }
-        if (content.kind() == Kind.SESSION_WRITE && TransactionEntry.isOne(content.payload())) {
-            return ClusterVersion.V4;
-        }
-        return versionOf.applyAsInt(
-                content.kind() == Kind.SESSION_WRITE
-                        ? SessionCommand.decode(content.payload()).command()
-                        : content.payload());
+        return switch (request.entry()) {
+            case null -> versionOf.applyAsInt(request.payload());
+            case GroupEntry.SessionWrite write -> versionOf.applyAsInt(write.command());
+            case GroupEntry.Move(ShardChange change) ->
+                    LoadParts.isPart(change) ? ClusterVersion.V4 : change.since();
+            case GroupEntry.Transaction _ -> ClusterVersion.V4;
+            case GroupEntry.Check _ -> CheckEntry.VERSION;
+            case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;
+        };
     }
 
     /// Why a payload fits no log entry or frame; null if it does.
@@ -111,18 +109,29 @@ final class RequestCheck {
                 : null;
     }
 
-    private static @Nullable String problem(GroupId group, Kind kind, Bytes payload) {
+    private static @Nullable String problem(Request request) {
+        Bytes payload = request.payload();
         String tooLarge = sizeProblem(payload);
         if (tooLarge != null) {
             return tooLarge;
         }
-        if (kind == Kind.SESSION_WRITE) {
-            return sessionProblem(group, payload);
+        if (!request.group().equals(GroupId.METADATA)) {
+            return switch (request.entry()) {
+                case null ->
+                        request.query() instanceof GroupQuery.Malformed query
+                                ? query.cause()
+                                : null;
+                case GroupEntry.SessionWrite _, GroupEntry.Move _, GroupEntry.Transaction _ -> null;
+                case GroupEntry.Check _ ->
+                        "not a session write: only a group's leader begins a check";
+                case GroupEntry.Malformed entry -> entry.cause();
+            };
         }
-        if (!group.equals(GroupId.METADATA)) {
-            return null;
+        if (request.kind() == Kind.SESSION_WRITE) {
+            return "group 0 does not support session writes: its entries may be applied more than"
+                    + " once";
         }
-        if (kind != Kind.WRITE) {
+        if (request.kind() != Kind.WRITE) {
             return payload.isEmpty()
                     ? null
                     : "group 0 answers no queries; read the cluster's view instead";
@@ -132,25 +141,6 @@ final class RequestCheck {
             return null;
         } catch (MetadataFormatException malformed) {
             return "not an entry for group 0: " + malformed.getMessage();
-        }
-    }
-
-    private static @Nullable String sessionProblem(GroupId group, Bytes payload) {
-        if (group.equals(GroupId.METADATA)) {
-            return "group 0 does not support session writes: its entries may be applied more than"
-                    + " once";
-        }
-        try {
-            if (ShardChange.isOne(payload)) {
-                ShardChange.decode(payload);
-            } else if (TransactionEntry.isOne(payload)) {
-                TransactionEntry.decode(payload);
-            } else {
-                SessionCommand.decode(payload);
-            }
-            return null;
-        } catch (IllegalArgumentException malformed) {
-            return String.valueOf(malformed.getMessage());
         }
     }
 }

@@ -9,7 +9,8 @@ import dev.quorate.core.Request.Kind;
 import dev.quorate.core.Request.Stage;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftEffect;
-import dev.quorate.transaction.LockStatusQuery;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.transaction.LockStatusCodec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -17,6 +18,7 @@ import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Routes each request to a replica or node that can serve it, and ensures that each gets exactly
@@ -82,9 +84,19 @@ final class Requests {
     }
 
     /// Like [#accept], for a client's request, which may wait for others.
-    void acceptInBatch(@Nullable NodeId origin, long clientId, Request.Content content) {
-        Request request = admit(origin, clientId, content);
-        if (request == null) {
+    ///
+    /// @param check gives the refusal of an invalid request, and otherwise null
+    void acceptInBatch(
+            @Nullable NodeId origin,
+            long clientId,
+            Request.Content content,
+            Function<Request, @Nullable Outcome> check) {
+        Request request = new Request(++lastId, origin, clientId, content);
+        Outcome refusal = check.apply(request);
+        if (refusal != null) {
+            answer(request, refusal);
+        }
+        if (refusal != null || admit(request) == null) {
             return;
         }
         boolean needsNoPeer =
@@ -114,13 +126,16 @@ final class Requests {
 
     /// Accepts a new request if there is room for it, else refuses it.
     @Nullable Request admit(@Nullable NodeId origin, long clientId, Request.Content content) {
-        Request request = new Request(++lastId, origin, clientId, content);
+        return admit(new Request(++lastId, origin, clientId, content));
+    }
+
+    private @Nullable Request admit(Request request) {
         if (closed != null) {
             refuse(request, Code.STOPPING, Retry.LATER, null, closed);
             return null;
         }
         // the node's own requests have not passed the other checks
-        String tooLarge = RequestCheck.sizeProblem(content.payload());
+        String tooLarge = RequestCheck.sizeProblem(request.payload());
         if (tooLarge != null) {
             refuse(request, Code.INVALID, Retry.NEVER, null, tooLarge);
             return null;
@@ -194,10 +209,10 @@ final class Requests {
     }
 
     private void routeHere(Request request, GroupReplica group) {
-        if (request.kind() == Kind.READ && request.payload().equals(LockStatusQuery.QUERY)) {
+        if (request.query() instanceof GroupQuery.LockStatus) {
             GroupLocks locks = group.locks();
             Bytes status =
-                    LockStatusQuery.encode(
+                    LockStatusCodec.encode(
                             locks == null ? null : locks.describe(turn.now().nanos()));
             answer(
                     request,

@@ -11,8 +11,8 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Replies to the questions of checks for the machines of one worker, and computes the digests of
@@ -21,20 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// A digest is computed only while a leader asks for it, so an abandoned check and a replayed entry
 /// cost no scan and release their views.
 final class InspectionRunner {
-    /// A view is closed if no leader has asked for its digest for so long.
-    static final long UNASKED_NANOS = 10_000_000_000L;
 
     /// Commands wait for at most one step.
     private static final int STEP_BYTES = 32 << 10;
 
     private static final int STEPS_PER_SECOND_MIN = 100;
 
-    private record Interest(boolean isAsked, long untilNanos) {}
-
     private final CheckResources resources;
     private final ScanPace pace;
     private final Completions completions;
-    private final Map<StateDigest, Interest> running = new LinkedHashMap<>();
+    private final SequencedSet<StateDigest> asked = new LinkedHashSet<>();
     private long nowNanos;
     private long steppedNanos;
     private long pauseNanos;
@@ -48,10 +44,6 @@ final class InspectionRunner {
     /// Sets the time of the following calls.
     void at(Moment now) {
         nowNanos = now.nanos();
-    }
-
-    void opened(StateDigest digest) {
-        running.put(digest, new Interest(/* isAsked= */ false, nowNanos + UNASKED_NANOS));
     }
 
     /// @param machine null if the group's machine is not open
@@ -74,7 +66,7 @@ final class InspectionRunner {
                 if (digest == null) {
                     yield open.applied().index() < index ? Stage.BEHIND : Stage.MISSED;
                 }
-                running.put(digest, new Interest(/* isAsked= */ true, nowNanos + UNASKED_NANOS));
+                asked.add(digest);
                 yield digest.finding();
             }
             case AskCopy(long number) -> {
@@ -91,30 +83,19 @@ final class InspectionRunner {
     ///
     /// @return nanoseconds until the next call is due; [Long#MAX_VALUE] for never
     long advance() {
-        if (running.isEmpty()) {
+        while (!asked.isEmpty() && !asked.getFirst().isRunning()) {
+            asked.removeFirst();
+        }
+        if (asked.isEmpty()) {
             return Long.MAX_VALUE;
         }
         if (pauseNanos > 0 && nowNanos - steppedNanos < pauseNanos) {
-            return Math.min(UNASKED_NANOS, pauseNanos - (nowNanos - steppedNanos));
+            return pauseNanos - (nowNanos - steppedNanos);
         }
-        running.forEach((digest, interest) -> {
-            if (nowNanos - interest.untilNanos() >= 0) {
-                digest.cancel();
-            }
-        });
-        running.keySet().removeIf(digest -> !digest.isRunning());
-        for (Map.Entry<StateDigest, Interest> next : running.entrySet()) {
-            if (next.getValue().isAsked()) {
-                long rate = resources.bytesPerSecond();
-                long bytes =
-                        next.getKey().step(Math.clamp(rate / STEPS_PER_SECOND_MIN, 1, STEP_BYTES));
-                steppedNanos = nowNanos;
-                pauseNanos =
-                        pace.pauseAfter(
-                                nowNanos, Math.max(1, (long) (bytes * 1e9 / (double) rate)));
-                return pauseNanos;
-            }
-        }
-        return UNASKED_NANOS;
+        long rate = resources.bytesPerSecond();
+        long bytes = asked.getFirst().step(Math.clamp(rate / STEPS_PER_SECOND_MIN, 1, STEP_BYTES));
+        steppedNanos = nowNanos;
+        pauseNanos = pace.pauseAfter(nowNanos, Math.max(1, (long) (bytes * 1e9 / (double) rate)));
+        return pauseNanos;
     }
 }

@@ -6,25 +6,22 @@ import dev.quorate.api.Viewable;
 import dev.quorate.gather.SharedView;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.query.GroupState;
+import dev.quorate.read.HeldViews;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Answers each [ViewRequest] for one machine, and keeps its open views. They are not replicated.
-/// One lane owns it.
+/// Answers each [ViewRequest] for one machine. One lane owns it.
 final class MachineViews {
-    /// A view that is neither read nor renewed for this long is closed: its node has stopped.
-    static final long IDLE_MICROS = 10_000_000;
-
-    /// Each may pin an old state; the one that was unused longest is closed first.
-    static final int VIEWS_MAX = 256;
+    /// A snapshot renews its views every three seconds.
+    static final HeldViews.Kind<View> KIND = new HeldViews.Kind<>(View.class, 256, 10_000_000_000L);
 
     /// How long a node counts as one that takes snapshots.
     private static final long TAKER_MICROS = 30_000_000;
@@ -33,25 +30,31 @@ final class MachineViews {
     private static final Runnable LANE = MachineViews::ignoreRevocation;
 
     private final StateMachine machine;
-    private final LinkedHashMap<Long, View> views = new LinkedHashMap<>();
+    private final HeldViews views;
     // when each node last took a snapshot
     private final Map<NodeId, Long> takers = new TreeMap<>();
     // all views that are open, for snapshots or queries
     private final List<SharedView> shared = new ArrayList<>();
     private volatile @Nullable Throwable closeFailure;
 
-    private record View(SharedView resource, MaskedReader reader, long usedMicros) {}
-
-    MachineViews(StateMachine machine) {
-        this.machine = machine;
+    record View(SharedView resource, MaskedReader reader) implements HeldViews.View {
+        @Override
+        public void close() {
+            resource.release(LANE);
+        }
     }
 
-    Bytes answer(Bytes query, StateMachine.QueryContext context) {
+    MachineViews(StateMachine machine, HeldViews views) {
+        this.machine = machine;
+        this.views = views;
+    }
+
+    Bytes answer(ViewRequest request, StateMachine.QueryContext context) {
         long nowMicros = context.nowMicros();
-        return switch (ViewRequest.decode(query)) {
+        return switch (request) {
             case ViewRequest.Open(long snapshot) ->
                     new BytesWriter()
-                            .u8(views.containsKey(snapshot) || open(snapshot, nowMicros) ? 1 : 0)
+                            .u8(views.use(KIND, snapshot) != null || open(snapshot) ? 1 : 0)
                             .finish();
             case ViewRequest.Announce(NodeId by) -> {
                 takers.values().removeIf(micros -> Math.abs(nowMicros - micros) > TAKER_MICROS);
@@ -61,7 +64,7 @@ final class MachineViews {
             case ViewRequest.Lend _ -> throw new IllegalArgumentException("see lend()");
             case ViewRequest.ReadLocked read -> readLocked(read, context);
             case ViewRequest.Read read -> {
-                View view = use(read.snapshot(), nowMicros);
+                View view = views.use(KIND, read.snapshot());
                 yield new BytesWriter()
                         .list(
                                 view == null
@@ -70,17 +73,17 @@ final class MachineViews {
                         .finish();
             }
             case ViewRequest.Renew(long snapshot) -> {
-                var _ = use(snapshot, nowMicros);
+                var _ = views.use(KIND, snapshot);
                 yield Bytes.EMPTY;
             }
             case ViewRequest.Close(long snapshot) -> {
-                end(snapshot);
+                views.release(KIND, snapshot);
                 yield Bytes.EMPTY;
             }
         };
     }
 
-    private boolean open(long snapshot, long nowMicros) {
+    private boolean open(long snapshot) {
         if (!(machine instanceof Viewable<?> viewable)) {
             return false;
         }
@@ -89,10 +92,7 @@ final class MachineViews {
             view.release(LANE);
             return false;
         }
-        if (views.size() == VIEWS_MAX) {
-            end(views.sequencedKeySet().getFirst());
-        }
-        views.put(snapshot, new View(view, reader, nowMicros));
+        var _ = views.open(KIND, snapshot, () -> new View(view, reader));
         return true;
     }
 
@@ -106,21 +106,6 @@ final class MachineViews {
         throw new UnsupportedOperationException(
                 "queryEach needs a MaskedReader: implement it in the state machine or in its"
                         + " views");
-    }
-
-    private @Nullable View use(long snapshot, long nowMicros) {
-        View view = views.get(snapshot);
-        if (view != null) {
-            views.putLast(snapshot, new View(view.resource(), view.reader(), nowMicros));
-        }
-        return view;
-    }
-
-    private void end(long snapshot) {
-        View view = views.remove(snapshot);
-        if (view != null) {
-            view.resource().release(LANE);
-        }
     }
 
     private static void ignoreRevocation() {
@@ -140,7 +125,7 @@ final class MachineViews {
     /// @return false if this replica does not have the view of the query's snapshot
     boolean lend(ViewBorrower borrower, VShardSet mask, GroupState state) {
         if (borrower.snapshot() != 0) {
-            View view = use(borrower.snapshot(), state.context().nowMicros());
+            View view = views.use(KIND, borrower.snapshot());
             if (view != null) {
                 borrower.lend(view.resource(), mask);
             }
@@ -156,16 +141,12 @@ final class MachineViews {
         return true;
     }
 
-    /// Closes the views that have expired. The wall clock may jump either way.
+    /// Closes the machine's views of all kinds whose leases have ended.
     ///
     /// @throws IllegalStateException if a view has not closed cleanly since the last call
-    void endIdle(long nowMicros) {
+    void expire() {
+        views.expire();
         shared.removeIf(SharedView::isClosed);
-
-        while (!views.isEmpty()
-                && Math.abs(nowMicros - views.firstEntry().getValue().usedMicros()) > IDLE_MICROS) {
-            end(views.sequencedKeySet().getFirst());
-        }
         if (closeFailure != null) {
             Throwable failure = closeFailure;
             closeFailure = null;
@@ -177,7 +158,7 @@ final class MachineViews {
     ///
     /// @return whether all are closed
     boolean revoke() {
-        views.clear();
+        views.release(KIND);
         shared.forEach(SharedView::revoke);
         shared.removeIf(SharedView::isClosed);
         return shared.isEmpty();

@@ -12,10 +12,12 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.HeldViews;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardTable;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.VShardId;
@@ -70,7 +72,7 @@ final class OpenMachine {
             GroupId group,
             StateMachine machine,
             StateStore states,
-            InspectionRunner inspections,
+            HeldViews held,
             UserCode code,
             LogPosition begins,
             long beginsMicros) {
@@ -82,10 +84,13 @@ final class OpenMachine {
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
-        digests = new ReplicaDigests(machine, code, inspections::opened);
+        digests = new ReplicaDigests(machine, code, held);
         sessions.observe(digests);
-        exports = new MachineExports(machine, copies::close);
-        views = new MachineViews(machine);
+        exports = new MachineExports(machine, held, copies::close);
+        views = new MachineViews(machine, held);
+        if (machine instanceof HeldViews.Holder holder) {
+            holder.holdViewsIn(held);
+        }
         flushed = machine.durableApplied();
         openedIndex = flushed;
         // the term of the last durable entry is known only if that is the log's beginning;
@@ -293,13 +298,13 @@ final class OpenMachine {
 
     /// Whether a query is about a vShard that the group does not own (rule R17), or that it owns
     /// although this replica has not applied that yet.
-    boolean hasMoved(Query query) {
+    boolean hasMoved(Query query, Bytes own) {
         ShardTable shards = sessions.shards();
         if ((shards.isEmpty() && !query.mayMissMoves())
                 || !(machine instanceof ShardedStateMachine sharded)) {
             return false;
         }
-        return !shards.isReadable(sharded.vshardsOfQuery(query.query()), query::isFirstOwner);
+        return !shards.isReadable(sharded.vshardsOfQuery(own), query::isFirstOwner);
     }
 
     /// Those of these vShards that the group may read now (rule Q1).
@@ -315,10 +320,15 @@ final class OpenMachine {
 
     /// Closes the machine, after its views.
     void close() {
+        closeReaders();
+        machine.close();
+    }
+
+    /// Ends the copies, exports and digests of a state that is closed, replaced or destroyed.
+    void closeReaders() {
         copies.close();
         exports.close();
         digests.reset();
-        machine.close();
     }
 
     private static boolean hasResult(Entry entry) {
@@ -330,9 +340,7 @@ final class OpenMachine {
 
     /// Replaces the state by a snapshot, durably (rule R4).
     void restore(SnapshotMeta meta, StateMachine.SnapshotReader in) {
-        copies.close();
-        exports.close();
-        digests.reset();
+        closeReaders();
         read(meta.index(), in);
         begins = meta.position();
         beginsMicros = meta.stampMicros();

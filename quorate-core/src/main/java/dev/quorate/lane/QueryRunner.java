@@ -5,12 +5,15 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.backup.LaneQuery;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.query.GroupState;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.RecordedQuery;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.transaction.GrantId;
 import dev.quorate.transaction.SlotQuery;
@@ -153,35 +156,22 @@ final class QueryRunner {
                         wallMicros,
                         query.asOfMicros());
         try {
-            if (ViewRequest.isOne(query.query())) {
-                if (ViewRequest.decode(query.query()) instanceof ViewRequest.Lend(long ticket)) {
-                    return lend(node.borrowers.find(ticket), new LaneState(open, query, context));
+            LaneState state = new LaneState(open, query, context, isRepeated);
+            switch (query.query()) {
+                case GroupQuery.Application(Bytes own) -> askMachine(own, state);
+                case RecordedQuery recorded -> askMachine(recorded.encode(), state);
+                case ViewRequest.Lend(long ticket) -> {
+                    return lend(node.borrowers.find(ticket), state);
                 }
-                Bytes reply = open.views().answer(query.query(), context);
-                completions.post(new NodeInput.Answered(query.requestId(), query.group(), reply));
-                return true;
-            }
-            boolean isForBackup = LaneQuery.isOne(query.query());
-            MachineLocks locks = isForBackup ? null : open.locks();
-            if (locks != null && SlotQuery.isOne(query.query())) {
-                return !open.isUnfinished()
-                        && answerTransaction(query, locks, open.views(), wallMicros);
-            }
-            if (locks != null && mustWait(query, locks)) {
-                return false;
-            }
-            if (!isForBackup && open.hasMoved(query)) {
-                refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
-                return true;
-            }
-            @Nullable Bytes answer =
-                    isForBackup
-                            ? open.exports().answer(query.query(), context)
-                            : open.machine().query(query.query(), context);
-            if (answer == null) {
-                refuse(query, Code.QUERY_FAILED, "its state machine returned null");
-            } else {
-                post(query, open, answer, isRepeated);
+                case ViewRequest view -> post(state, open.views().answer(view, context));
+                case GroupQuery.Slots(SlotQuery slots) -> answerTransaction(slots, state);
+                case GroupQuery.BackupFormats _ -> post(state, open.exports().formats());
+                case GroupQuery.Export(ExportRequest request) ->
+                        post(state, open.exports().answer(request, context));
+                case GroupQuery.LockStatus _ ->
+                        refuse(query, Code.INVALID, "only its leader has the status of locks");
+                case GroupQuery.Malformed malformed ->
+                        refuse(query, Code.INVALID, malformed.cause());
             }
         } catch (NotYet _) {
             return false;
@@ -201,9 +191,30 @@ final class QueryRunner {
         return true;
     }
 
-    private void post(Query query, OpenMachine open, Bytes answer, boolean isRepeated) {
+    /// @throws NotYet if the query must wait for a transaction, or for a change
+    private void askMachine(Bytes own, LaneState state) {
+        Query query = state.query();
+        MachineLocks locks = state.open().locks();
+        if (locks != null && mustWait(query, own, locks)) {
+            throw new NotYet();
+        }
+        if (state.open().hasMoved(query, own)) {
+            refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
+            return;
+        }
+        @Nullable Bytes answer = state.machine().query(own, state.context());
+        if (answer == null) {
+            refuse(query, Code.QUERY_FAILED, "its state machine returned null");
+        } else {
+            post(state, answer);
+        }
+    }
+
+    private void post(LaneState state, Bytes answer) {
+        Query query = state.query();
+        OpenMachine open = state.open();
         completions.post(
-                isRepeated
+                state.isRepeated()
                         ? new NodeInput.Answered(
                                 query.requestId(),
                                 query.group(),
@@ -213,7 +224,8 @@ final class QueryRunner {
                         : new NodeInput.Answered(query.requestId(), query.group(), answer));
     }
 
-    private record LaneState(OpenMachine open, Query query, QueryContext context)
+    private record LaneState(
+            OpenMachine open, Query query, QueryContext context, boolean isRepeated)
             implements GroupState {
         @Override
         public StateMachine machine() {
@@ -264,35 +276,50 @@ final class QueryRunner {
     }
 
     /// While the disk is full, the table may have ended a grant whose writes the machine lacks.
-    private static boolean mustWait(Query query, MachineLocks locks) {
+    private static boolean mustWait(Query query, Bytes own, MachineLocks locks) {
         return (locks.hasEvents() && query.closedMicros() > 0)
-                || locks.holdsBack(query.query(), query.appliedIndex(), query.closedMicros());
+                || locks.holdsBack(own, query.appliedIndex(), query.closedMicros());
     }
 
-    private boolean answerTransaction(
-            Query query, MachineLocks locks, MachineViews views, long wallMicros) {
-        SlotQuery asked = SlotQuery.decode(query.query());
-        List<Bytes> forViews = List.of();
+    private void answerTransaction(SlotQuery slots, LaneState state) {
+        Query query = state.query();
+        MachineLocks locks = state.open().locks();
+        if (locks == null) {
+            refuse(query, Code.UNSUPPORTED, "its state machine is no TransactionalStateMachine");
+            return;
+        }
+        if (state.open().isUnfinished()) {
+            throw new NotYet();
+        }
+        SlotQuery asked = slots;
+        List<ViewRequest> forViews = new ArrayList<>();
         // several arrive if a snapshot has lost a lock, and a vShard has moved here since
-        if (asked instanceof SlotQuery.UnderGrant(GrantId grant, List<Bytes> queries)
-                && queries.stream().allMatch(ViewRequest::isOne)) {
-            forViews = queries;
-            asked = new SlotQuery.UnderGrant(grant, List.of());
+        if (asked instanceof SlotQuery.UnderGrant(GrantId grant, List<Bytes> queries)) {
+            for (Bytes one : queries) {
+                if (GroupQuery.decode(one) instanceof ViewRequest view) {
+                    forViews.add(view);
+                }
+            }
+            asked = forViews.isEmpty() ? asked : new SlotQuery.UnderGrant(grant, List.of());
         }
         TransactionAnswer answer = locks.answer(asked, query.appliedIndex(), query::isFirstOwner);
         if (!forViews.isEmpty() && answer.verdict() == TransactionAnswer.Verdict.DONE) {
             QueryContext locked =
                     new QueryContext(
-                            answer.index(), answer.stampMicros(), wallMicros, Long.MAX_VALUE);
+                            answer.index(),
+                            answer.stampMicros(),
+                            state.context().nowMicros(),
+                            Long.MAX_VALUE);
             answer =
                     new TransactionAnswer(
                             answer.verdict(),
                             answer.index(),
                             answer.stampMicros(),
                             0,
-                            forViews.stream().map(one -> views.answer(one, locked)).toList());
+                            forViews.stream()
+                                    .map(one -> state.open().views().answer(one, locked))
+                                    .toList());
         }
         completions.post(new NodeInput.Answered(query.requestId(), query.group(), answer.encode()));
-        return true;
     }
 }

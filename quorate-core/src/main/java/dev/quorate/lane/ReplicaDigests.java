@@ -5,25 +5,25 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.ResultSpan;
 import dev.quorate.raft.Entry;
+import dev.quorate.read.HeldViews;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.session.SessionedMachine;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The digests of one replica since its machine was opened or restored.
 final class ReplicaDigests implements SessionedMachine.Observer {
     private final StateMachine machine;
     private final UserCode code;
-    private final Consumer<StateDigest> opened;
+    private final HeldViews views;
     private ResultDigest results;
     private @Nullable StateDigest state;
     private long lastCompareIndex;
 
-    /// @param opened receives each digest of the state, to compute it
-    ReplicaDigests(StateMachine machine, UserCode code, Consumer<StateDigest> opened) {
+    ReplicaDigests(StateMachine machine, UserCode code, HeldViews views) {
         this.machine = machine;
-        this.opened = opened;
+        this.views = views;
         this.code = code;
         results = new ResultDigest(machine, code);
     }
@@ -32,23 +32,31 @@ final class ReplicaDigests implements SessionedMachine.Observer {
     /// last can still be running.
     void expect(List<Entry> entries) {
         for (Entry entry : entries) {
-            if (CheckEntry.in(entry) instanceof CheckEntry.Compare) {
+            if (GroupEntry.checkIn(entry) instanceof CheckEntry.Compare) {
                 lastCompareIndex = entry.index();
             }
         }
     }
 
     @Override
-    public void applied(Entry entry, @Nullable EntryResult result) {
-        results.add(entry, result);
-        if (CheckEntry.in(entry) != null) {
+    public void applied(Entry entry, @Nullable GroupEntry content, @Nullable EntryResult result) {
+        results.add(entry, content, result);
+        if (content instanceof GroupEntry.Check) {
             results.endSpan();
         }
         if (entry.index() == lastCompareIndex
-                && CheckEntry.in(entry) instanceof CheckEntry.Compare(int version)) {
-            dropState();
-            state = new StateDigest(machine, code, entry.index(), entry.stampMicros(), version);
-            opened.accept(state);
+                && content instanceof GroupEntry.Check(CheckEntry.Compare(int version))) {
+            state =
+                    views.open(
+                            StateDigest.KIND,
+                            entry.index(),
+                            () ->
+                                    new StateDigest(
+                                            machine,
+                                            code,
+                                            entry.index(),
+                                            entry.stampMicros(),
+                                            version));
         }
     }
 
@@ -56,21 +64,16 @@ final class ReplicaDigests implements SessionedMachine.Observer {
         return results.after(index);
     }
 
-    /// The digest of the state at an index; null if there is none.
+    /// The digest of the state at an index; null if there is none. Renews the lease of its view.
     @Nullable StateDigest stateAt(long index) {
+        var _ = views.use(StateDigest.KIND, index);
         return state != null && state.index() == index ? state : null;
     }
 
     /// Drops all digests, because the state is replaced or closed.
     void reset() {
-        dropState();
+        views.release(StateDigest.KIND);
+        state = null;
         results = new ResultDigest(machine, code);
-    }
-
-    private void dropState() {
-        if (state != null) {
-            state.cancel();
-            state = null;
-        }
     }
 }

@@ -8,9 +8,8 @@ import dev.quorate.check.Digests;
 import dev.quorate.check.ResultSpan;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
-import dev.quorate.session.SessionCommand;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
-import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
@@ -48,7 +47,7 @@ final class ResultDigest {
     /// Adds the next entry.
     ///
     /// @param result null if entries of its kind have none
-    void add(Entry entry, @Nullable EntryResult result) {
+    void add(Entry entry, @Nullable GroupEntry content, @Nullable EntryResult result) {
         if (entry.stampMicros() >> SPAN_SHIFT != lastMicros >> SPAN_SHIFT) {
             endSpan();
         }
@@ -57,9 +56,9 @@ final class ResultDigest {
         lastMicros = entry.stampMicros();
         if (result != null) {
             try {
-                addResult(entry, result);
+                addResult(entry.payload(), content, result);
             } catch (IllegalArgumentException _) {
-                // a malformed entry
+                // a command that the machine cannot read
                 addHash(Digests.NO_VSHARD, 0);
             } catch (Throwable failure) {
                 UserCode.requireDeterministic(failure);
@@ -70,22 +69,18 @@ final class ResultDigest {
         }
     }
 
-    private void addResult(Entry entry, EntryResult result) {
-        Bytes payload = entry.payload();
-        if (entry.kind() == Entry.Kind.COMMAND) {
-            addHash(vshardOf(payload), hash(payload, result));
-        } else if (ShardChange.isOne(payload)) {
-            addHash(ShardChange.decode(payload).vshard().value(), hash(null, result));
-        } else if (TransactionEntry.isOne(payload)
-                && result instanceof EntryResult.Value(Bytes answer)) {
-            addHash(
-                    Digests.NO_VSHARD,
-                    answer.at(0)); // only the leader adds the first values of a grant
-        } else if (SessionCommand.isOne(payload)) {
-            SessionCommand write = SessionCommand.decode(payload);
-            addHash(write.key().vShard(), hash(write.command(), result));
-        } else {
-            addHash(Digests.NO_VSHARD, hash(null, result));
+    private void addResult(Bytes payload, @Nullable GroupEntry content, EntryResult result) {
+        switch (content) {
+            case null -> addHash(vshardOf(payload), hash(payload, result));
+            case GroupEntry.SessionWrite write ->
+                    addHash(write.key().vShard(), hash(write.command(), result));
+            case GroupEntry.Move(ShardChange change) ->
+                    addHash(change.vshard().value(), hash(null, result));
+            // the verdict alone, because only the leader adds the first values of a grant
+            case GroupEntry.Transaction _ when result instanceof EntryResult.Value(Bytes answer) ->
+                    addHash(Digests.NO_VSHARD, answer.at(0));
+            case GroupEntry.Transaction _, GroupEntry.Check _, GroupEntry.Malformed _ ->
+                    addHash(Digests.NO_VSHARD, hash(null, result));
         }
     }
 

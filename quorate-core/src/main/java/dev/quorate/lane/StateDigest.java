@@ -9,6 +9,7 @@ import dev.quorate.check.CheckMessage.Scanned;
 import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.check.CheckMessage.Unable;
 import dev.quorate.check.Digests;
+import dev.quorate.read.HeldViews;
 import dev.quorate.session.SessionKey;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.LockRows;
@@ -19,7 +20,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The digest of one replica's state at one log index, computed in small steps from a view.
-final class StateDigest {
+final class StateDigest implements HeldViews.View {
+    /// A leader that waits for the digest asks at least once a second.
+    static final HeldViews.Kind<StateDigest> KIND =
+            new HeldViews.Kind<>(StateDigest.class, 1, 10_000_000_000L);
+
     private static final int REASON_LENGTH_MAX = 200;
 
     private final long index;
@@ -100,7 +105,8 @@ final class StateDigest {
     }
 
     /// Releases the view, if it is open.
-    void cancel() {
+    @Override
+    public void close() {
         end(Stage.MISSED);
     }
 

@@ -19,6 +19,7 @@ import dev.quorate.core.NodeEffect.Restore;
 import dev.quorate.core.NodeEffect.TakeSnapshot;
 import dev.quorate.core.NodeInput;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.HeldViews;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.Moment;
@@ -72,6 +73,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     // the groups of the next flush
     private List<GroupId> prepared = List.of();
     private long wallMicros;
+    private long nowNanos;
     // whether entries were applied since the last flush was prepared
     private boolean hasApplied;
     private volatile String trouble = "";
@@ -108,6 +110,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     @Override
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
+        nowNanos = now.nanos();
         inspections.at(now);
         if (full.isEmpty()) {
             retryAtNanos = now.nanos() + FULL_RETRY_NANOS;
@@ -324,7 +327,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 group,
                 create(group),
                 states,
-                inspections,
+                new HeldViews(() -> nowNanos),
                 code.in(group),
                 open.begins(),
                 open.beginsMicros());
@@ -423,7 +426,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                             group,
                             openOrDiscard(group),
                             states,
-                            inspections,
+                            new HeldViews(() -> nowNanos),
                             code.in(group),
                             LogPosition.ZERO,
                             0);
@@ -464,6 +467,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             }
             open = null;
         }
+        if (open != null) {
+            code.run("close() of a view", open::closeReaders);
+        }
         failed.remove(group);
         reopening.remove(group);
         queries.refuseWaiting(group, "its replica was removed from this node");
@@ -498,7 +504,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (lateNanos >= 0 || (!full.isEmpty() && now.nanos() - retryAtNanos >= 0)) {
             retryFull();
             queries.dropLate(now);
-            machines.values().forEach(this::endIdleExports);
+            machines.values().forEach(open -> code.run("close() of a view", open.views()::expire));
             if (prepared.isEmpty() || !full.isEmpty()) {
                 prepare();
             }
@@ -538,15 +544,6 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             // after a failure, the flush fails for the same reason, and handles it
             code.run(OpenMachine.PLACE, () -> opened(group).prepareFlush(), _ -> {});
         }
-    }
-
-    private void endIdleExports(OpenMachine machine) {
-        code.run(
-                "close() of a view",
-                () -> {
-                    machine.exports().endIdle(wallMicros);
-                    machine.views().endIdle(wallMicros);
-                });
     }
 
     private List<GroupId> dirty() {

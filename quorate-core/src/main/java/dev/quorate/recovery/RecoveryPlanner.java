@@ -15,6 +15,7 @@ import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.raft.Entry;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -112,10 +113,8 @@ final class RecoveryPlanner {
                 || replicas.stream()
                         .flatMap(one -> one.entries(survivors))
                         .anyMatch(entry ->
-                                entry.kind() == Entry.Kind.SESSION_COMMAND
-                                        && ShardChange.isOne(entry.payload())
-                                        && !(ShardChange.decode(entry.payload())
-                                                instanceof ShardChange.Pause));
+                                GroupEntry.in(entry) instanceof GroupEntry.Move(ShardChange change)
+                                        && !(change instanceof ShardChange.Pause));
     }
 
     private RecoveryDecision decide(RecoveryPlan plan, SurvivingData data, boolean mayHaveMoved) {

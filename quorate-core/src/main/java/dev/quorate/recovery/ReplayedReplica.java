@@ -6,6 +6,7 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.backup.PieceLoads;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.EntryResult;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardChange;
@@ -58,20 +59,28 @@ final class ReplayedReplica implements AutoCloseable {
             }
             for (Entry entry :
                     entries.subList(0, (int) Math.min(entries.size(), lastIndex - next + 1))) {
-                if (entry.kind() == Entry.Kind.SESSION_COMMAND
-                        && ShardChange.isOne(entry.payload())) {
-                    replayStep(entry, beforeHandOver);
-                } else {
-                    apply(entry);
-                }
+                replayStep(entry, beforeHandOver);
                 next++;
             }
         }
     }
 
-    /// Applies a step of a move from the log.
+    /// Applies an entry from the log.
     void replayStep(Entry entry, BiConsumer<VShardId, Long> beforeHandOver) {
-        ShardChange step = ShardChange.decode(entry.payload()).step();
+        switch (GroupEntry.in(entry)) {
+            case GroupEntry.Move(ShardChange change) ->
+                    replayMove(entry, change.step(), beforeHandOver);
+            case GroupEntry.SessionWrite _,
+                    GroupEntry.Transaction _,
+                    GroupEntry.Check _,
+                    GroupEntry.Malformed _ ->
+                    apply(entry);
+            case null -> apply(entry);
+        }
+    }
+
+    private void replayMove(
+            Entry entry, ShardChange step, BiConsumer<VShardId, Long> beforeHandOver) {
         VShardId vshard = step.vshard();
         if (step instanceof ShardChange.HandOver || step instanceof ShardChange.HandOverUnchanged) {
             beforeHandOver.accept(vshard, entry.index() - 1);

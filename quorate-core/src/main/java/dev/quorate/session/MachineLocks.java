@@ -5,8 +5,8 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.api.UnknownCommand;
 import dev.quorate.raft.Entry;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.transaction.Grant;
@@ -134,13 +134,7 @@ public final class MachineLocks {
     /// Applies a step of a transaction to the tables.
     ///
     /// @param isAwaited whether a request of this node may wait for the result
-    Effect apply(Entry entry, boolean isAwaited, List<Bytes> forget) {
-        TransactionEntry decoded;
-        try {
-            decoded = TransactionEntry.decode(entry.payload());
-        } catch (IllegalArgumentException unknown) {
-            throw new UnknownCommand("entry " + entry.index() + ": " + unknown.getMessage());
-        }
+    Effect apply(Entry entry, TransactionEntry decoded, boolean isAwaited, List<Bytes> forget) {
         TransactionRules rules =
                 new TransactionRules(table, sessions, shards, entry, events, forget);
         EntryResult result = rules.apply(decoded);
@@ -280,8 +274,8 @@ public final class MachineLocks {
     }
 
     private Bytes value(Bytes query, QueryContext context) {
-        if (SlotQuery.isOne(query)
-                && SlotQuery.decode(query) instanceof SlotQuery.KeptResult(Bytes name)) {
+        if (GroupQuery.decode(query)
+                instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))) {
             return keptResult(SessionKey.decode(name)).encode();
         }
         try {

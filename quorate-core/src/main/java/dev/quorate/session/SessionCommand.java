@@ -1,6 +1,7 @@
 package dev.quorate.session;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Prefixes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -11,34 +12,29 @@ public record SessionCommand(SessionKey key, Bytes command) {
         ByteBuffer out =
                 ByteBuffer.allocate(1 + SessionKey.BYTES + command.length())
                         .order(ByteOrder.LITTLE_ENDIAN);
-        out.put((byte) 1);
+        out.put((byte) Prefixes.OfEntry.SESSION_WRITE.code());
         key.writeTo(out);
         command.writeTo(out);
         return Bytes.wrap(out.array());
-    }
-
-    /// Whether the payload of a session entry is a client's write, and not one of Quorate's own.
-    public static boolean isOne(Bytes payload) {
-        return !payload.isEmpty() && payload.at(0) == 1;
-    }
-
-    /// The key of a valid payload, without copying its command.
-    public static SessionKey keyOf(Bytes encoded) {
-        ByteBuffer in = encoded.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
-        in.get();
-        return SessionKey.read(in);
     }
 
     /// Reads what [#encode()] wrote.
     ///
     /// @throws IllegalArgumentException if it is not a session write
     public static SessionCommand decode(Bytes encoded) {
-        if (encoded.length() < 1 + SessionKey.BYTES || encoded.at(0) != 1) {
+        return new SessionCommand(keyOf(encoded), commandOf(encoded));
+    }
+
+    static SessionKey keyOf(Bytes encoded) {
+        if (encoded.length() < 1 + SessionKey.BYTES
+                || encoded.at(0) != Prefixes.OfEntry.SESSION_WRITE.code()) {
             throw new IllegalArgumentException("not a session write");
         }
-        ByteBuffer in = encoded.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
-        in.get();
-        SessionKey key = SessionKey.read(in);
-        return new SessionCommand(key, Bytes.read(in, in.remaining()));
+        return SessionKey.read(encoded.asBuffer().order(ByteOrder.LITTLE_ENDIAN).position(1));
+    }
+
+    static Bytes commandOf(Bytes encoded) {
+        ByteBuffer in = encoded.asBuffer().position(1 + SessionKey.BYTES);
+        return Bytes.read(in, in.remaining());
     }
 }

@@ -16,12 +16,13 @@ import dev.quorate.shard.ShardTable;
 import dev.quorate.shard.Tick;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,9 @@ public final class SessionedMachine {
     public interface Observer {
         /// Called in log order. At a [CheckEntry] the machine has applied no later entry.
         ///
+        /// @param content null if it is no session entry
         /// @param result null if entries of its kind have none
-        void applied(Entry entry, @Nullable EntryResult result);
+        void applied(Entry entry, @Nullable GroupEntry content, @Nullable EntryResult result);
     }
 
     /// Size of the results after which a call of the machine ends.
@@ -46,7 +48,7 @@ public final class SessionedMachine {
     private static final EntryResult DROPPED = new EntryResult.Value(Bytes.EMPTY);
 
     private final StateMachine machine;
-    private Observer observer = (_, _) -> {};
+    private Observer observer = (_, _, _) -> {};
     private SessionTable sessions;
     private ShardTable shards;
     private @Nullable MachineLocks locks;
@@ -55,6 +57,7 @@ public final class SessionedMachine {
 
     // the entries of the current call, the number of those taken, and the results so far
     private List<Entry> entries = List.of();
+    private @Nullable GroupEntry[] contents = new GroupEntry[0];
     private int taken;
     private int observed;
     private long awaitedFrom;
@@ -141,6 +144,10 @@ public final class SessionedMachine {
     public List<EntryResult> apply(List<Entry> next, long firstAwaited) {
         awaitedFrom = firstAwaited;
         entries = next;
+        contents = new GroupEntry[next.size()];
+        for (int i = 0; i < contents.length; i++) {
+            contents[i] = GroupEntry.in(next.get(i));
+        }
         taken = 0;
         observed = 0;
         results = new ArrayList<>(next.size());
@@ -155,6 +162,8 @@ public final class SessionedMachine {
             collect(batch.run());
             unfinished = batch.isApplied() ? null : batch;
         }
+        Arrays.fill(contents, null); // they hold copies of pieces and writes
+
         return results;
     }
 
@@ -170,7 +179,7 @@ public final class SessionedMachine {
             }
             EntryResult result = hasResult ? produced.get(next++) : null;
             if (entry.index() > appliedIndex) {
-                observer.applied(entry, result);
+                observer.applied(entry, contents[observed], result);
             }
             if (result != null) {
                 results.add(entry.index() < awaitedFrom ? DROPPED : result);
@@ -184,13 +193,11 @@ public final class SessionedMachine {
         Batch batch = new Batch();
         for (int first = taken; taken < entries.size(); taken++) {
             Entry entry = entries.get(taken);
-            boolean isAlone =
-                    entry.index() > appliedIndex
-                            && (changesShards(entry) || CheckEntry.in(entry) != null);
+            boolean isAlone = entry.index() > appliedIndex && isAlone(entry, contents[taken]);
             if (isAlone && taken > first) {
                 return batch;
             }
-            take(entry, batch);
+            take(entry, contents[taken], batch);
             if (isAlone) {
                 taken++;
                 return batch;
@@ -199,15 +206,15 @@ public final class SessionedMachine {
         return batch;
     }
 
-    private boolean changesShards(Entry entry) {
-        return switch (entry.kind()) {
-            case SESSION_COMMAND -> ShardChange.isOne(entry.payload());
-            case TICK -> shards.unclean() != null;
-            case COMMAND, NOOP, CONFIGURATION -> false;
+    private boolean isAlone(Entry entry, @Nullable GroupEntry content) {
+        return switch (content) {
+            case null -> entry.kind() == Entry.Kind.TICK && shards.unclean() != null;
+            case GroupEntry.Move _, GroupEntry.Check _, GroupEntry.Malformed _ -> true;
+            case GroupEntry.SessionWrite _, GroupEntry.Transaction _ -> false;
         };
     }
 
-    private void take(Entry entry, Batch batch) {
+    private void take(Entry entry, @Nullable GroupEntry content, Batch batch) {
         if (locks != null && entry.index() >= appliedIndex) {
             locks.next(entry);
         }
@@ -218,23 +225,26 @@ public final class SessionedMachine {
         forget.addAll(sessions.expire(entry.stampMicros()));
         switch (entry.kind()) {
             case COMMAND -> command(entry, batch);
-            case SESSION_COMMAND -> {
-                if (ShardChange.isOne(entry.payload())) {
-                    shardChange(entry, batch);
-                } else if (TransactionEntry.isOne(entry.payload())) {
-                    transaction(entry, batch);
-                } else if (CheckEntry.isOne(entry.payload())) {
-                    batch.answer(Bytes.EMPTY);
-                } else {
-                    sessionCommand(entry, batch);
-                }
-            }
+            case SESSION_COMMAND -> sessionEntry(entry, Objects.requireNonNull(content), batch);
             case TICK -> tick(entry, batch);
             case NOOP, CONFIGURATION -> {}
         }
     }
 
-    private void transaction(Entry entry, Batch batch) {
+    private void sessionEntry(Entry entry, GroupEntry content, Batch batch) {
+        switch (content) {
+            case GroupEntry.SessionWrite write ->
+                    sessionCommand(entry, new SessionCommand(write.key(), write.command()), batch);
+            case GroupEntry.Move(ShardChange change) -> shardChange(entry, change, batch);
+            case GroupEntry.Transaction(TransactionEntry step) -> transaction(entry, step, batch);
+            case GroupEntry.Check _ -> batch.answer(Bytes.EMPTY);
+            case GroupEntry.Malformed unknown when unknown.isInternal() ->
+                    throw new UnknownCommand("entry " + entry.index() + ": " + unknown.cause());
+            case GroupEntry.Malformed malformed -> batch.refuse(Code.INVALID, malformed.cause());
+        }
+    }
+
+    private void transaction(Entry entry, TransactionEntry step, Batch batch) {
         if (locks == null) {
             throw new UnknownCommand(
                     "entry "
@@ -242,7 +252,7 @@ public final class SessionedMachine {
                             + " is a step of a transaction, and the state machine is no"
                             + " TransactionalStateMachine");
         }
-        batch.transaction(entry, locks.apply(entry, entry.index() >= awaitedFrom, forget));
+        batch.transaction(entry, locks.apply(entry, step, entry.index() >= awaitedFrom, forget));
     }
 
     private void command(Entry entry, Batch batch) {
@@ -301,13 +311,7 @@ public final class SessionedMachine {
         }
     }
 
-    private void shardChange(Entry entry, Batch batch) {
-        ShardChange change;
-        try {
-            change = ShardChange.decode(entry.payload());
-        } catch (MalformedBytes unknown) {
-            throw new UnknownCommand("entry " + entry.index() + ": " + unknown.getMessage());
-        }
+    private void shardChange(Entry entry, ShardChange change, Batch batch) {
         if (!(machine instanceof ShardedStateMachine sharded)) {
             batch.answer(ShardAnswer.REFUSED.encode());
             return;
@@ -344,14 +348,7 @@ public final class SessionedMachine {
         batch.shard(entry, command, decision);
     }
 
-    private void sessionCommand(Entry entry, Batch batch) {
-        SessionCommand write;
-        try {
-            write = SessionCommand.decode(entry.payload());
-        } catch (IllegalArgumentException malformed) {
-            batch.refuse(Code.INVALID, String.valueOf(malformed.getMessage()));
-            return;
-        }
+    private void sessionCommand(Entry entry, SessionCommand write, Batch batch) {
         SessionKey key = write.key();
         long leftMicros = key.notAfterMicros() - entry.stampMicros();
         if (leftMicros < 0) {

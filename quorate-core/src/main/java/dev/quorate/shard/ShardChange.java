@@ -6,6 +6,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +19,6 @@ import java.util.List;
 public sealed interface ShardChange {
     /// Cluster version from which on these entries may be in a log.
     int VERSION = 2;
-
-    /// First byte of the encoded change; session writes begin with 1.
-    int FORMAT = 2;
 
     /// The vShard that moves.
     VShardId vshard();
@@ -140,23 +138,9 @@ public sealed interface ShardChange {
         return this;
     }
 
-    /// Whether a payload is such a change, and not a session write.
-    static boolean isOne(Bytes payload) {
-        return !payload.isEmpty() && payload.at(0) == FORMAT;
-    }
-
-    /// The log time after which the entry of a payload must lie: that of the hand-over, for
-    /// [Activate] (rule R19); 0 for any. The source's followers have accepted it, so the target's
-    /// may, too.
-    static long afterMicros(Bytes payload) {
-        return isOne(payload) && decode(payload).step() instanceof Activate activate
-                ? activate.afterMicros
-                : 0;
-    }
-
     /// Encodes the change, as described in `docs/formats/shard.md`.
     default Bytes encode() {
-        BytesWriter out = new BytesWriter().u8(FORMAT);
+        BytesWriter out = new BytesWriter().u8(Prefixes.OfEntry.MOVE.code());
         return switch (this) {
             case Receive c -> head(out, 1).i64(c.attempt).finish();
             case Load c -> {
@@ -188,7 +172,7 @@ public sealed interface ShardChange {
     /// @throws MalformedBytes if it is not a change that this build knows
     static ShardChange decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
-        if (in.u8() != FORMAT) {
+        if (in.u8() != Prefixes.OfEntry.MOVE.code()) {
             throw new MalformedBytes("not a change of a vShard's owner");
         }
         int kind = in.u8();

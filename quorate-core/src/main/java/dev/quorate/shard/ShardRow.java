@@ -3,6 +3,7 @@ package dev.quorate.shard;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.VShardId;
 import java.util.List;
 
@@ -52,7 +53,7 @@ public record ShardRow(
     /// The row as the name under which the state machine keeps it.
     public Bytes name() {
         return new BytesWriter()
-                .u8(ShardChange.FORMAT)
+                .u8(Prefixes.OfEntry.MOVE.code())
                 .choice(STATES, state)
                 .i32(vshard.value())
                 .i64(epoch)
@@ -65,7 +66,7 @@ public record ShardRow(
 
     /// Whether a kept result is a row.
     public static boolean isOne(Bytes name) {
-        return name.length() == BYTES && name.at(0) == ShardChange.FORMAT;
+        return name.length() == BYTES && name.at(0) == Prefixes.OfEntry.MOVE.code();
     }
 
     static ShardRow of(VShardId vshard, State state, long epoch, long attempt) {

@@ -7,6 +7,7 @@ import dev.quorate.transaction.TransactionEntry.Stage;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.SlotSet;
 
 /// The rows in which a state machine keeps a [LockTable], in one durable unit with its data (rule
@@ -23,11 +24,13 @@ public final class LockRows {
 
     /// Whether a kept row is one of these.
     public static boolean isOne(Bytes name) {
-        return name.length() <= NAME_BYTES_MAX && TransactionEntry.isOne(name);
+        return name.length() <= NAME_BYTES_MAX
+                && !name.isEmpty()
+                && name.at(0) == Prefixes.OfEntry.TRANSACTION.code();
     }
 
     private static BytesWriter name(int kind, long number) {
-        return new BytesWriter().u8(TransactionEntry.FORMAT).u8(kind).i64(number);
+        return new BytesWriter().u8(Prefixes.OfEntry.TRANSACTION.code()).u8(kind).i64(number);
     }
 
     /// The name of a grant's row.

@@ -11,9 +11,6 @@ import java.util.List;
 /// A query of a transaction, which the lane answers with a [TransactionAnswer]. Needs cluster
 /// version 4.
 public sealed interface SlotQuery {
-    /// Begins each of them. Applications choose their queries freely, so one byte would not
-    /// identify it.
-    Bytes PREFIX = new BytesWriter().u8(0xFC).text("dev.quorate.tx/1").finish();
 
     /// Reads locked slots. Any replica that has the grant has their current state, except for rows
     /// that were staged under it.
@@ -56,21 +53,8 @@ public sealed interface SlotQuery {
         }
     }
 
-    /// Whether a query is one of these.
-    static boolean isOne(Bytes query) {
-        return query.length() > PREFIX.length()
-                && query.at(0) == PREFIX.at(0)
-                && query.asBuffer().limit(PREFIX.length()).equals(PREFIX.asBuffer());
-    }
-
-    /// Whether a query is an [UnderGrant].
-    static boolean isUnderGrant(Bytes query) {
-        return isOne(query) && query.at(PREFIX.length()) == 0;
-    }
-
-    /// Encodes the query.
-    default Bytes encode() {
-        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
+    /// Writes what follows the prefix.
+    default BytesWriter writeTo(BytesWriter out) {
         switch (this) {
             case UnderGrant q -> q.grant.writeTo(out.u8(0)).list(q.queries);
             case Observe q -> q.slots.writeTo(out.u8(1)).list(q.queries);
@@ -87,14 +71,11 @@ public sealed interface SlotQuery {
             }
             case KeptResult q -> out.u8(3).bytes(q.name);
         }
-        return out.finish();
+        return out;
     }
 
-    /// Decodes a query for which [#isOne] is true.
-    static SlotQuery decode(Bytes query) {
-        BytesReader in = new BytesReader(query);
-        in.u8();
-        in.bytes();
+    /// Reads what [#writeTo] wrote.
+    static SlotQuery read(BytesReader in) {
         return switch (in.below(4)) {
             case 0 -> new UnderGrant(GrantId.read(in), in.list());
             case 1 -> new Observe(SlotSet.read(in), in.list());

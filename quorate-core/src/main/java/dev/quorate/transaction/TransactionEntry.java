@@ -4,6 +4,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.List;
 /// A step of a transaction, as an entry in a group's log (`docs/formats/transaction.md`). Each may
 /// be repeated, however late. Its result is a [TransactionAnswer]. Needs cluster version 4.
 public sealed interface TransactionEntry {
-    /// First byte of the payload of such a session entry.
-    int FORMAT = 5;
 
     /// Creates a grant, if the slots are owned and free.
     ///
@@ -72,14 +71,10 @@ public sealed interface TransactionEntry {
     /// To the home: decides against an attempt, unless it is decided.
     record Abort(Attempt attempt) implements TransactionEntry {}
 
-    /// Whether the payload of a session entry is one of these.
-    static boolean isOne(Bytes payload) {
-        return !payload.isEmpty() && payload.at(0) == FORMAT;
-    }
-
-    /// The log time after which the entry of such a payload must lie (rule R33); 0 for any.
-    static long afterMicros(Bytes payload) {
-        return payload.length() < 2 + Long.BYTES ? 0 : payload.asBuffer().getLong(2);
+    /// The log time of the committed transaction, after which this entry must lie (rule R33); 0 for
+    /// a step without one.
+    default long timeMicros() {
+        return 0;
     }
 
     /// Encodes the entry.
@@ -116,7 +111,7 @@ public sealed interface TransactionEntry {
     }
 
     private static BytesWriter head(int kind, long timeMicros) {
-        return new BytesWriter().u8(FORMAT).u8(kind).i64(timeMicros);
+        return new BytesWriter().u8(Prefixes.OfEntry.TRANSACTION.code()).u8(kind).i64(timeMicros);
     }
 
     /// Decodes what [#encode()] wrote.
@@ -124,7 +119,7 @@ public sealed interface TransactionEntry {
     /// @throws IllegalArgumentException if it is no entry that this build knows
     static TransactionEntry decode(Bytes payload) {
         BytesReader in = new BytesReader(payload);
-        int kind = in.u8() == FORMAT ? in.u8() : 0;
+        int kind = in.u8() == Prefixes.OfEntry.TRANSACTION.code() ? in.u8() : 0;
         long timeMicros = in.i64();
         TransactionEntry entry =
                 switch (kind) {

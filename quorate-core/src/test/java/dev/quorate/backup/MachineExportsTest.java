@@ -1,11 +1,13 @@
 package dev.quorate.backup;
 
+import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.Test;
 class MachineExportsTest {
     private Bytes content = Bytes.utf8("0123456789");
     private int open;
+    private long nanos;
+    private final HeldViews views = new HeldViews(() -> nanos);
     private final MachineExports exports =
             new MachineExports(
                     (StateMachine)
@@ -25,6 +29,7 @@ class MachineExportsTest {
                                     getClass().getClassLoader(),
                                     new Class<?>[] {ShardedStateMachine.class},
                                     (_, _, _) -> openExport()),
+                    views,
                     () -> {});
 
     private StateExport openExport() {
@@ -49,8 +54,7 @@ class MachineExportsTest {
     }
 
     private Bytes ask(ExportRequest request) {
-        return exports.answer(
-                LaneQuery.of(request), new StateMachine.QueryContext(1, 1, 0, Long.MAX_VALUE));
+        return exports.answer(request, new StateMachine.QueryContext(1, 1, 0, Long.MAX_VALUE));
     }
 
     private ExportRequest.Page page(long number) {
@@ -59,7 +63,7 @@ class MachineExportsTest {
                         new ExportRequest.Read(
                                 1,
                                 new VShardId(0),
-                                new LaneQuery.Cursor(false, number).encode(),
+                                new ExportRequest.Cursor(false, number).encode(),
                                 4)));
     }
 
@@ -90,10 +94,12 @@ class MachineExportsTest {
     @Test
     void abandonedExportsAreReleased() {
         LongStream.range(0, 10).forEach(number -> ask(new ExportRequest.Open(number)));
-        exports.endIdle(1_000_000);
+        nanos = 1_000_000_000;
+        views.expire();
         assertThat(open).isEqualTo(2);
 
-        exports.endIdle(3_600_000_000L);
+        nanos += ExportRequest.LEASE_NANOS;
+        views.expire();
         assertThat(open).isZero();
     }
 }

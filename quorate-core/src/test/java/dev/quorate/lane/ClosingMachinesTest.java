@@ -1,5 +1,6 @@
 package dev.quorate.lane;
 
+import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +26,7 @@ class ClosingMachinesTest {
                                 getClass().getClassLoader(),
                                 new Class<?>[] {StateMachine.class, Viewable.class},
                                 (_, _, _) -> content);
-        MachineViews views = new MachineViews(machine);
+        MachineViews views = new MachineViews(machine, new HeldViews(() -> 0));
         SharedView view = views.share((Viewable<?>) machine);
         view.hold(() -> events.add("reader cancelled"));
         view.enter();

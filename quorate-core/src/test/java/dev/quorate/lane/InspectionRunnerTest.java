@@ -1,5 +1,6 @@
 package dev.quorate.lane;
 
+import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.boundary.UserCode;
@@ -138,7 +139,7 @@ class InspectionRunnerTest {
         assertThat(one.ask(new AskState(1))).isEqualTo(Stage.BEHIND);
         one.apply(compare(1));
         one.pass(1);
-        one.pass(InspectionRunner.UNASKED_NANOS);
+        one.pass(StateDigest.KIND.leaseNanos());
         assertThat(one.ask(new AskState(1))).isEqualTo(Stage.MISSED);
     }
 
@@ -179,7 +180,7 @@ class InspectionRunnerTest {
                         G1,
                         Services.of(SERVICE).open(G1),
                         StateStore.NONE,
-                        runner,
+                        new HeldViews(() -> this.nanos),
                         UserCode.UNREPORTED,
                         LogPosition.ZERO,
                         0);
@@ -192,6 +193,7 @@ class InspectionRunnerTest {
         void pass(long moreNanos) {
             nanos += moreNanos;
             runner.at(new Moment(nanos, 0));
+            open.views().expire();
             runner.advance();
         }
 

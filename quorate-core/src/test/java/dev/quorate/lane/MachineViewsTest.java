@@ -1,10 +1,13 @@
 package dev.quorate.lane;
 
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.NodeId;
@@ -18,13 +21,15 @@ import org.junit.jupiter.api.Test;
 class MachineViewsTest {
     private final List<Integer> closed = new ArrayList<>();
     private int opened;
+    private long nanos;
     private final MachineViews views =
             new MachineViews(
                     (StateMachine)
                             Proxy.newProxyInstance(
                                     getClass().getClassLoader(),
                                     new Class<?>[] {StateMachine.class, Viewable.class},
-                                    (_, _, _) -> new NumberedView(++opened, closed)));
+                                    (_, _, _) -> new NumberedView(++opened, closed)),
+                    new HeldViews(() -> nanos));
 
     private record NumberedView(int number, List<Integer> closed)
             implements MaskedReader, AutoCloseable {
@@ -40,9 +45,10 @@ class MachineViewsTest {
     }
 
     private BytesReader ask(ViewRequest request, long nowMicros) {
+        nanos = nowMicros * 1_000;
         return new BytesReader(
                 views.answer(
-                        request.encode(),
+                        (ViewRequest) GroupQuery.decode(request.encode()),
                         new StateMachine.QueryContext(0, 0, nowMicros, Long.MAX_VALUE)));
     }
 
@@ -51,7 +57,8 @@ class MachineViewsTest {
         LongStream.of(1, 1, 2).forEach(snapshot -> ask(new ViewRequest.Open(snapshot), 0));
         ask(new ViewRequest.Renew(1), 5);
 
-        views.endIdle(MachineViews.IDLE_MICROS + 1);
+        nanos = MachineViews.KIND.leaseNanos();
+        views.expire();
 
         assertThat(closed).containsExactly(2);
         assertThat(ask(new ViewRequest.Read(1, SlotSet.of(7), Bytes.EMPTY), 0).list())
@@ -61,7 +68,7 @@ class MachineViewsTest {
 
     @Test
     void viewsAreLimitedAndClosedWithTheMachine() {
-        LongStream.rangeClosed(0, MachineViews.VIEWS_MAX)
+        LongStream.rangeClosed(0, MachineViews.KIND.countMax())
                 .forEach(snapshot -> ask(new ViewRequest.Open(snapshot), 0));
         assertThat(closed).containsExactly(1);
         assertThat(views.revoke()).isTrue();

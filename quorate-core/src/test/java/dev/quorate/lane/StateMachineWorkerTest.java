@@ -1,5 +1,6 @@
 package dev.quorate.lane;
 
+import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.NotYet;
@@ -234,7 +235,17 @@ class StateMachineWorkerTest {
                                 SECOND)
                         .create(G1);
         queue.add(new Open(G1));
-        queue.add(new Query(7, G1, Bytes.utf8("0"), 0, 0, Long.MAX_VALUE, SECOND, routing, 5));
+        queue.add(
+                new Query(
+                        7,
+                        G1,
+                        GroupQuery.decode(Bytes.utf8("0")),
+                        0,
+                        0,
+                        Long.MAX_VALUE,
+                        SECOND,
+                        routing,
+                        5));
 
         while (!queue.isEmpty()) {
             sharded.process(new Moment(1, 0), queue);
@@ -248,7 +259,15 @@ class StateMachineWorkerTest {
 
     private static Query query(long id, long deadlineNanos) {
         return new Query(
-                id, G1, Bytes.utf8("q"), 1, 1, Long.MAX_VALUE, deadlineNanos, RoutingTable.EMPTY);
+                id,
+                G1,
+                GroupQuery.decode(Bytes.utf8("q")),
+                1,
+                1,
+                Long.MAX_VALUE,
+                deadlineNanos,
+                RoutingTable.EMPTY,
+                Long.MAX_VALUE);
     }
 
     private void process(long nanos, ForStateMachine... effects) {

@@ -42,7 +42,7 @@ class SessionedMachineTest {
         }
         entries.add(write(1_001, key(1, 5_000)));
         List<EntryResult> observed = new ArrayList<>();
-        sessions.observe((entry, result) -> {
+        sessions.observe((entry, _, result) -> {
             assertThat(counter.count - entry.index()).as("results in memory").isLessThan(256);
             observed.add(result);
         });

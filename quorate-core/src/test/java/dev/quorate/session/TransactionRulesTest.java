@@ -1,5 +1,8 @@
 package dev.quorate.session;
 
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.BytesReader;
+import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -267,7 +270,11 @@ class TransactionRulesTest {
                                 SlotQuery.Observation.of(
                                         first, locks().answer(first, index, _ -> true))));
         between.run();
-        return locks().answer(SlotQuery.decode(second.encode()), index, _ -> true).verdict();
+        return locks().answer(
+                        SlotQuery.read(new BytesReader(second.writeTo(new BytesWriter()).finish())),
+                        index,
+                        _ -> true)
+                .verdict();
     }
 
     @Test
@@ -286,7 +293,10 @@ class TransactionRulesTest {
         reopen();
         Lock next =
                 new Lock(
-                        SECOND, 1, SlotSet.of(0), List.of(new SlotQuery.KeptResult(name).encode()));
+                        SECOND,
+                        1,
+                        SlotSet.of(0),
+                        List.of(new GroupQuery.Slots(new SlotQuery.KeptResult(name)).encode()));
         assertThat(TransactionAnswer.decode(answer(next).values().getFirst()).values())
                 .containsExactly(Bytes.utf8("kept"));
         stamp = LIMIT;

@@ -1,5 +1,6 @@
 package dev.quorate.transaction;
 
+import dev.quorate.session.GroupEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
@@ -86,7 +87,7 @@ class TransactionCoordinatorTest {
         ran(0);
         askToYield(grant);
         assertThat(port.open()).containsExactly("Commit g1");
-        assertThat(TransactionEntry.afterMicros(port.proposals.element().entry().encode()))
+        assertThat(GroupEntry.decode(port.proposals.element().entry().encode()).afterMicros())
                 .isEqualTo(20);
         assertThat(done).isEmpty();
         port.next().answer(Verdict.COMMITTED);

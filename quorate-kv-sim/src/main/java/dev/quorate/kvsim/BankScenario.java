@@ -86,6 +86,7 @@ public enum BankScenario implements CountingScenario {
         if (backup != null) {
             restore(bank, backup);
         }
+        bank.cluster.requireViewsToEnd();
     }
 
     private static void restore(SimBank bank, BankArchive.Backup backup) {

@@ -6,6 +6,7 @@ import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.node.ClusterView;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.GroupId;
@@ -294,10 +295,11 @@ final class GreedyClients extends PlainPortStore {
             writes.add(forward.requestId());
         }
         if (forward.kind() != PeerMessage.RequestKind.SESSION_WRITE
-                || !TransactionEntry.isOne(forward.payload())) {
+                || !(GroupEntry.decode(forward.payload())
+                        instanceof GroupEntry.Transaction(var entry))) {
             return false;
         }
-        TransactionEntry entry = TransactionEntry.decode(forward.payload());
+
         if (prolongsNextCommit && entry instanceof TransactionEntry.Commit) {
             prolongsNextCommit = false;
             prolong(forward.group());

@@ -4,6 +4,7 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.raft.Entry;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
@@ -71,8 +72,8 @@ final class LateSteps {
         }
         if (message instanceof PeerMessage.Forward forward
                 && forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
-                && ShardChange.isOne(forward.payload())) {
-            ShardChange step = ShardChange.decode(forward.payload()).step();
+                && GroupEntry.decode(forward.payload()) instanceof GroupEntry.Move(var change)) {
+            ShardChange step = change.step();
             if (isLate.test(step)) {
                 held.add(new Held(to, new NodeInput.Received(from, message), step.vshard()));
                 changeDriver(step.vshard());
@@ -92,10 +93,7 @@ final class LateSteps {
 
     void applying(List<Entry> entries) {
         for (Entry entry : entries) {
-            if (!held.isEmpty()
-                    && entry.kind() == Entry.Kind.SESSION_COMMAND
-                    && ShardChange.isOne(entry.payload())) {
-                ShardChange step = ShardChange.decode(entry.payload());
+            if (!held.isEmpty() && GroupEntry.in(entry) instanceof GroupEntry.Move(var step)) {
                 release(step.vshard(), step instanceof ShardChange.Mark ? 0.7 : 0.02);
             }
         }

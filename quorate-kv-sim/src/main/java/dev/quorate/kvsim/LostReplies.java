@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.NodeId;
@@ -121,9 +122,8 @@ final class LostReplies extends PlainPortStore {
         if (from.equals(COORDINATOR)
                 && message instanceof PeerMessage.Forward forward
                 && forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
-                && TransactionEntry.isOne(forward.payload())
-                && TransactionEntry.decode(forward.payload())
-                        instanceof TransactionEntry.Commit commit
+                && GroupEntry.decode(forward.payload())
+                        instanceof GroupEntry.Transaction(TransactionEntry.Commit commit)
                 && attempts.computeIfAbsent(
                         commit.attempt().id(), _ -> random.chance(0.3) && lossesLeft-- > 0)) {
             unanswered.add(forward.requestId());

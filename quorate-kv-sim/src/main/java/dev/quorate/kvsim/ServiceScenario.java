@@ -60,6 +60,7 @@ public enum ServiceScenario implements CountingScenario {
         if (this == SERVICE_RESTORE) {
             settle(service);
             backups.restore();
+            cluster.requireViewsToEnd();
             return;
         }
         Disaster disaster = new Disaster(service);

@@ -3,10 +3,11 @@ package dev.quorate.kvsim;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.storage.snapshot.SnapshotReader;
@@ -18,7 +19,7 @@ import java.util.List;
 
 /// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
 /// what it applies.
-final class StoreMachine implements StoredMachine, TransactionalStateMachine {
+final class StoreMachine implements StoredMachine, TransactionalStateMachine, HeldViews.Holder {
     /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
     /// clean-up.
     record Sizes(long bufferBytes, int sweepMax, int burstBytesMax) {
@@ -104,6 +105,11 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine {
             observer.exported(number);
         }
         return store.query(query, context);
+    }
+
+    @Override
+    public void holdViewsIn(HeldViews views) {
+        store.holdViewsIn(views);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
 import dev.quorate.raft.Entry;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.GrantMessage;
@@ -83,8 +84,9 @@ final class TransactionFaults {
         boolean isSlow = false;
         if (message instanceof PeerMessage.Forward forward
                 && forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
-                && TransactionEntry.isOne(forward.payload())) {
-            isSlow = slowKind.isInstance(TransactionEntry.decode(forward.payload()));
+                && GroupEntry.decode(forward.payload())
+                        instanceof GroupEntry.Transaction(var step)) {
+            isSlow = slowKind.isInstance(step);
             if (random.chance(repeatChance)) {
                 deliverLate(from, to, message, random.pick(List.of(50_000_000L, LATE_NANOS)));
             }
@@ -118,9 +120,7 @@ final class TransactionFaults {
             return;
         }
         for (Entry entry : apply.entries()) {
-            if (entry.kind() == Entry.Kind.SESSION_COMMAND
-                    && TransactionEntry.isOne(entry.payload())) {
-                TransactionEntry step = TransactionEntry.decode(entry.payload());
+            if (GroupEntry.in(entry) instanceof GroupEntry.Transaction(var step)) {
                 if (step instanceof TransactionEntry.Lock lock) {
                     coordinators.put(lock.attempt().id(), lock.attempt().coordinator());
                 }

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -49,6 +50,14 @@ public final class ReplicatedGroup {
     /// @param deadline how long the caller waits; at most an hour
     public CompletableFuture<Outcome> ask(
             Bytes query, ReadLevel level, Duration deadline, Reach reach) {
+        return gateway.ask(group, query, level, deadline, reach);
+    }
+
+    /// Like [#ask], for Quorate's own queries.
+    ///
+    /// @hidden
+    public CompletableFuture<Outcome> askInternal(
+            GroupQuery query, ReadLevel level, Duration deadline, Reach reach) {
         return gateway.ask(group, query, level, deadline, reach);
     }
 }

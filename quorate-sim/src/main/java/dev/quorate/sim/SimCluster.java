@@ -216,4 +216,9 @@ public final class SimCluster {
     public SimDisk journalDisk(NodeId node) {
         return simulation().node(node).storage.disk.disk();
     }
+
+    /// Ends a run whose clients have stopped: every view that they have left behind must be closed.
+    public void requireViewsToEnd() {
+        simulation().requireViewsToEnd();
+    }
 }

@@ -1,5 +1,9 @@
 package dev.quorate.sim;
 
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
+import java.util.Collections;
+import java.util.function.Supplier;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.PlacementConfig;
 import dev.quorate.metadata.MetadataView;
@@ -205,6 +209,35 @@ public final class Simulation {
         inspector.requireEqualStates();
         undecided += workload.check();
         return this;
+    }
+
+    /// Checks that no view outlives its caller: all callers have ended or crashed, so the views
+    /// that are open now must be closed after the longest lease. The nodes are paused for that
+    /// time, which costs no events.
+    void requireViewsToEnd() {
+        List<SimNode> running = nodes.stream().filter(SimNode::isUp).toList();
+        Supplier<List<HeldViews.View>> open =
+                () ->
+                        running.stream()
+                                .filter(SimNode::isUp)
+                                .flatMap(node -> node.lanes().heldViews())
+                                .toList();
+        List<HeldViews.View> abandoned = open.get();
+        if (abandoned.isEmpty()) {
+            return;
+        }
+        Duration lease = Duration.ofNanos(ExportRequest.LEASE_NANOS).plusMinutes(1);
+        running.forEach(node -> pause(node.id(), lease));
+        run(lease);
+        loop.await(
+                "abandoned views to be closed",
+                () -> Collections.disjoint(abandoned, open.get()),
+                waitLimit(),
+                () ->
+                        open.get().stream()
+                                .map(view -> view.getClass().getName())
+                                .toList()
+                                .toString());
     }
 
     /// How long a healed cluster may take to converge: depends on its timeouts and on the entries

@@ -6,8 +6,9 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.health.StuckTransactions;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.transaction.Attempt;
-import dev.quorate.transaction.LockStatusQuery;
+import dev.quorate.transaction.LockStatusCodec;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -75,8 +76,8 @@ public record TransactionsDocument(
                 asked.put(
                         group.id().value(),
                         node.group(group.id())
-                                .ask(
-                                        LockStatusQuery.QUERY,
+                                .askInternal(
+                                        new GroupQuery.LockStatus(),
                                         ReadLevel.LINEARIZABLE,
                                         TIMEOUT,
                                         Reach.FORWARD));
@@ -86,7 +87,7 @@ public record TransactionsDocument(
         List<Long> unanswered = new ArrayList<>();
         asked.forEach((id, outcome) -> {
             if (outcome.join() instanceof Outcome.Applied reply) {
-                Optional.ofNullable(LockStatusQuery.decode(reply.result())).ifPresent(groups::add);
+                Optional.ofNullable(LockStatusCodec.decode(reply.result())).ifPresent(groups::add);
             } else {
                 unanswered.add(id);
             }

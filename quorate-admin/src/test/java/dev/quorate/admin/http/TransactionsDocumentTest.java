@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.Grant;
-import dev.quorate.transaction.LockStatusQuery;
+import dev.quorate.transaction.LockStatusCodec;
 import dev.quorate.transaction.TransactionStatus.Group;
 import dev.quorate.transaction.TransactionStatus.Holder;
 import dev.quorate.transaction.TransactionStatus.OpenCommit;
@@ -49,7 +49,7 @@ class TransactionsDocumentTest {
                         List.of(
                                 new OpenCommit(
                                         attempt(14, 0), List.of(new GroupId(3)), MINUTE_NANOS)));
-        assertThat(LockStatusQuery.decode(LockStatusQuery.encode(group))).isEqualTo(group);
+        assertThat(LockStatusCodec.decode(LockStatusCodec.encode(group))).isEqualTo(group);
 
         TransactionsDocument document =
                 TransactionsDocument.of(List.of(group), List.of(), List.of(new GroupId(1)));

@@ -9,11 +9,11 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.request.KeyEvent;
-import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Prefixes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -631,8 +631,8 @@ public final class Keyspace {
     /// Visits the records of vShards that have moved, each with the result of its last step.
     public void visitShardRows(BiConsumer<ShardRow, Bytes> visitor) {
         engine.scan(
-                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT})),
-                rows.remembered(Bytes.wrap(new byte[] {ShardChange.FORMAT + 1})),
+                rows.remembered(Bytes.wrap(new byte[] {(byte) Prefixes.OfEntry.MOVE.code()})),
+                rows.remembered(Bytes.wrap(new byte[] {(byte) (Prefixes.OfEntry.MOVE.code() + 1)})),
                 (row, result) -> {
                     Bytes name = Rows.nameOf(row);
                     if (ShardRow.isOne(name)) {

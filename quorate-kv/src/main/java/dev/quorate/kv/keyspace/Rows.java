@@ -1,8 +1,8 @@
 package dev.quorate.kv.keyspace;
 
-import dev.quorate.backup.ExportRequest;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.engine.Engine;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;

@@ -7,8 +7,6 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.backup.ArchiveTick;
-import dev.quorate.backup.ExportRequest;
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -37,6 +35,10 @@ import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.kv.transfer.ShardRows;
 import dev.quorate.kv.transfer.SnapshotRows;
 import dev.quorate.kv.transfer.StateFile;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.HeldViews;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -56,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// Time comes from the log (rule R14): a key expires when an entry stamped at or after its expiry
 /// time is applied. Expired keys are removed before the entry takes effect, so the result does not
 /// depend on how entries are split into batches.
-public final class KvStateMachine implements TransactionalStateMachine {
+public final class KvStateMachine implements TransactionalStateMachine, HeldViews.Holder {
     /// Most expired keys that one entry removes; later entries remove the rest.
     public static final int SWEEP_MAX = 1_000;
 
@@ -131,6 +133,11 @@ public final class KvStateMachine implements TransactionalStateMachine {
         writes = new Writes(keys);
         durableApplied = keys.status().index();
         changes.begin(durableApplied);
+    }
+
+    @Override
+    public void holdViewsIn(HeldViews views) {
+        export.holdViewsIn(views);
     }
 
     @Override
@@ -330,8 +337,7 @@ public final class KvStateMachine implements TransactionalStateMachine {
                         keys,
                         context.nowMicros());
             }
-            RecordedQuery recorded = RecordedQuery.in(query);
-            if (recorded != null) {
+            if (GroupQuery.decode(query) instanceof RecordedQuery recorded) {
                 engine.requireKept(keys.lastWrite());
                 return export.answer(recorded, keys).encode();
             }

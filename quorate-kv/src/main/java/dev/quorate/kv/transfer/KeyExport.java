@@ -1,25 +1,25 @@
 package dev.quorate.kv.transfer;
 
 import dev.quorate.backup.ArchiveTick;
-import dev.quorate.backup.ExportRequest;
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.keyspace.Status;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The export of a group's keys for a backup, and the recording of later changes; one recording and
 /// a few exports at a time. One lane owns it.
 public final class KeyExport implements AutoCloseable {
-    /// Exports that are kept, so that backups on different nodes do not end each other.
-    private static final int EXPORTS_MAX = 4;
+    /// Four exports are kept, so that backups on different nodes do not end each other.
+    private static final HeldViews.Kind<Frozen> KIND =
+            new HeldViews.Kind<>(Frozen.class, 4, ExportRequest.LEASE_NANOS);
 
     private static final long IDLE_MICROS = TimeUnit.MINUTES.toMicros(10);
 
@@ -31,26 +31,18 @@ public final class KeyExport implements AutoCloseable {
 
     private final EngineReference engineReference;
     private final Engine engine;
-    private final LinkedHashMap<Long, Frozen> exports = new LinkedHashMap<>();
+
     private final OwnershipHistory ownership = new OwnershipHistory();
     private @Nullable ChangeRecording recording;
     private long recordingUsedMicros;
 
+    /// A machine without a lane has a registry of its own, in which no lease ends.
+    private HeldViews views = new HeldViews(() -> 0);
+
     /// A kept state.
-    private static final class Frozen implements AutoCloseable {
-        private final Status status;
-        private final EngineReference engineReference;
-        private final Engine.View view;
-        private final Rows rows;
-        private long usedMicros;
-
-        Frozen(Status status, EngineReference engineReference, Engine.View view, Rows rows) {
-            this.status = status;
-            this.engineReference = engineReference;
-            this.view = view;
-            this.rows = rows;
-        }
-
+    private record Frozen(
+            Status status, Engine.View view, EngineReference engineReference, Rows rows)
+            implements HeldViews.View {
         @Override
         public void close() {
             view.close();
@@ -64,69 +56,63 @@ public final class KeyExport implements AutoCloseable {
         this.engine = engine;
     }
 
+    /// See [HeldViews.Holder].
+    public void holdViewsIn(HeldViews ofLane) {
+        views = ofLane;
+    }
+
     /// Answers a request.
     ///
-    /// @param nowMicros wall clock; an export that is not read any more ends
+    /// @param nowMicros wall clock; a recording that is not read any more ends
     public Bytes answer(ExportRequest request, Rows rows, Keyspace keys, long nowMicros) {
         Status status = keys.status();
-        Bytes answer =
-                switch (request) {
-                    case ExportRequest.RecordChanges(long number, long bytesMax) -> {
-                        endRecording(keys);
-                        recording =
-                                new ChangeRecording(
-                                        number,
-                                        Math.min(bytesMax, RECORDED_BYTES_MAX),
-                                        engineReference.recordedBytes(),
-                                        keys.remembered());
-                        keys.observe(recording);
-                        recordingUsedMicros = nowMicros;
-                        yield recording.read(0, 0, keys).encode();
-                    }
-                    case ExportRequest.ReadChanges(long number, long from, int bytesMax) -> {
-                        ChangeRecording open = recording;
-                        if (open == null || open.number() != number) {
-                            yield ExportRequest.Changes.UNKNOWN.encode();
-                        }
-                        recordingUsedMicros = nowMicros;
-                        yield open.read(from, bytesMax, keys).encode();
-                    }
-                    case ExportRequest.Open(long number) -> {
-                        // a request that was sent twice must not replace the state by a later one
-                        Frozen open = exports.get(number);
-                        if (open == null) {
-                            Engine.View view = engine.view();
-                            open = new Frozen(status, engineReference.another(), view, rows);
-                            exports.put(number, open);
-                        }
-                        if (exports.size() > EXPORTS_MAX) {
-                            exports.pollFirstEntry().getValue().close();
-                        }
-                        yield new ExportRequest.Opened(
-                                        open.status.keys(), open.status.stampMicros())
-                                .encode();
-                    }
-                    case ExportRequest.Read read -> {
-                        Frozen open = exports.get(read.number());
-                        yield (open == null ? ExportRequest.Page.UNKNOWN : page(open, read))
-                                .encode();
-                    }
-                    case ExportRequest.End(long number) -> {
-                        Frozen ended = exports.remove(number);
-                        if (ended != null) {
-                            ended.close();
-                        }
-                        if (recording != null && recording.number() == number) {
-                            endRecording(keys);
-                        }
-                        yield Bytes.EMPTY;
-                    }
-                };
-        Frozen frozen = exports.get(request.number());
-        if (frozen != null) {
-            frozen.usedMicros = nowMicros;
-        }
-        return answer;
+        return switch (request) {
+            case ExportRequest.RecordChanges(long number, long bytesMax) -> {
+                endRecording(keys);
+                recording =
+                        new ChangeRecording(
+                                number,
+                                Math.min(bytesMax, RECORDED_BYTES_MAX),
+                                engineReference.recordedBytes(),
+                                keys.remembered());
+                keys.observe(recording);
+                recordingUsedMicros = nowMicros;
+                yield recording.read(0, 0, keys).encode();
+            }
+            case ExportRequest.ReadChanges(long number, long from, int bytesMax) -> {
+                ChangeRecording open = recording;
+                if (open == null || open.number() != number) {
+                    yield ExportRequest.Changes.UNKNOWN.encode();
+                }
+                recordingUsedMicros = nowMicros;
+                yield open.read(from, bytesMax, keys).encode();
+            }
+            case ExportRequest.Open(long number) -> {
+                Frozen open =
+                        views.open(
+                                KIND,
+                                number,
+                                () ->
+                                        new Frozen(
+                                                status,
+                                                engine.view(),
+                                                engineReference.another(),
+                                                rows));
+                yield new ExportRequest.Opened(open.status.keys(), open.status.stampMicros())
+                        .encode();
+            }
+            case ExportRequest.Read read -> {
+                Frozen open = views.use(KIND, read.number());
+                yield (open == null ? ExportRequest.Page.UNKNOWN : page(open, read)).encode();
+            }
+            case ExportRequest.End(long number) -> {
+                views.release(KIND, number);
+                if (recording != null && recording.number() == number) {
+                    endRecording(keys);
+                }
+                yield Bytes.EMPTY;
+            }
+        };
     }
 
     /// Follows a command of the archive. All earlier changes must be written.
@@ -161,7 +147,8 @@ public final class KeyExport implements AutoCloseable {
         return open;
     }
 
-    /// What tells a new recording whether it lacks earlier changes.
+    /// Whether the group has ever received a vShard. If not, a recording that begins with the first
+    /// move has all of the group's changes.
     public OwnershipHistory ownership() {
         return ownership;
     }
@@ -192,20 +179,12 @@ public final class KeyExport implements AutoCloseable {
         }
     }
 
-    /// Ends an export that has not been read for a while: it keeps old data on disk, and a
-    /// recording keeps memory.
+    /// Ends a recording that has not been read for a while, to free its memory.
     public void endIfIdle(Keyspace keys, long nowMicros) {
         if (recording != null
                 && nowMicros - recordingUsedMicros
                         > (recording.isOfLog() ? UNARCHIVED_MICROS : IDLE_MICROS)) {
             endRecording(keys);
-        }
-        for (Iterator<Frozen> all = exports.values().iterator(); all.hasNext(); ) {
-            Frozen frozen = all.next();
-            if (nowMicros - frozen.usedMicros > IDLE_MICROS) {
-                frozen.close();
-                all.remove();
-            }
         }
     }
 
@@ -240,7 +219,6 @@ public final class KeyExport implements AutoCloseable {
 
     @Override
     public void close() {
-        exports.values().forEach(Frozen::close);
-        exports.clear();
+        views.release(KIND);
     }
 }

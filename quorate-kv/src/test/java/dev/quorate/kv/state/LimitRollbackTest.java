@@ -3,11 +3,11 @@ package dev.quorate.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.StateMachine.QueryContext;
-import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;

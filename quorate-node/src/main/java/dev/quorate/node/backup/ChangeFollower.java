@@ -1,11 +1,11 @@
 package dev.quorate.node.backup;
 
-import dev.quorate.backup.ExportRequest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;

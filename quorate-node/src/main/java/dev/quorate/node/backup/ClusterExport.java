@@ -4,9 +4,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.BackupManifest;
-import dev.quorate.backup.ExportRequest;
-import dev.quorate.backup.LaneQuery;
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
@@ -15,6 +12,9 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.ClusterVersion;
@@ -97,8 +97,8 @@ public final class ClusterExport {
             if (!group.id().equals(GroupId.METADATA)
                     && scheduler.join(
                                     groups.apply(group.id())
-                                            .ask(
-                                                    LaneQuery.FORMATS,
+                                            .askInternal(
+                                                    new GroupQuery.BackupFormats(),
                                                     ReadLevel.LOCAL,
                                                     PAUSE_MAX,
                                                     Reach.HERE))
@@ -183,7 +183,7 @@ public final class ClusterExport {
                     owners.indexOf(group) == vshard.value()
                             ? pages(
                                     vshard,
-                                    new LaneQuery.Cursor(true, 0).encode(),
+                                    new ExportRequest.Cursor(true, 0).encode(),
                                     pieceBytes,
                                     page -> {
                                         if (!page.rows().isEmpty()) {
@@ -192,7 +192,7 @@ public final class ClusterExport {
                                     })
                             : Collections.emptyIterator();
             Iterator<Bytes> own =
-                    pages(vshard, new LaneQuery.Cursor(false, 0).encode(), pieceBytes, _ -> {});
+                    pages(vshard, new ExportRequest.Cursor(false, 0).encode(), pieceBytes, _ -> {});
             return new Iterator<>() {
                 @Override
                 public boolean hasNext() {
@@ -308,8 +308,8 @@ public final class ClusterExport {
             sent.put(
                     group,
                     groups.apply(group)
-                            .ask(
-                                    query.encode(),
+                            .askInternal(
+                                    query,
                                     isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
                                     ARCHIVE_REQUEST,
                                     isOwn ? Reach.HERE : Reach.FORWARD));
@@ -360,8 +360,10 @@ public final class ClusterExport {
 
     private CompletableFuture<Outcome> send(GroupId group, ExportRequest request, ReadLevel level) {
         return groups.apply(group)
-                .ask(
-                        isStore() ? request.encode() : LaneQuery.of(request),
+                .askInternal(
+                        isStore()
+                                ? new GroupQuery.Application(request.encode())
+                                : new GroupQuery.Export(request),
                         level,
                         REQUEST,
                         Reach.HERE);

@@ -1,7 +1,7 @@
 package dev.quorate.node.backup;
 
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.backup.RowChange;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

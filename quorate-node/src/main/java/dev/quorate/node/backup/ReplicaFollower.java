@@ -1,7 +1,6 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.backup.ArchiveTick;
-import dev.quorate.backup.RecordedQuery;
 import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
@@ -9,6 +8,7 @@ import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
 import dev.quorate.query.Round;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;

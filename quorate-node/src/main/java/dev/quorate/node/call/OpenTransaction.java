@@ -4,9 +4,11 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.ServiceFullException;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.memory.ServiceBudget;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.service.CommandRefused;
 import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
@@ -79,7 +81,12 @@ final class OpenTransaction implements Transaction {
     @Override
     public byte[] query(byte[] key, byte[] query) {
         requireOwnMachine();
-        return workspace.access().read(KeySlot.of(key), Bytes.copyOf(query)).toByteArray();
+        Bytes own = Bytes.copyOf(query);
+        Outcome.Rejected reserved = GroupQuery.refusalOfReserved(own);
+        if (reserved != null) {
+            throw new RejectedException(reserved);
+        }
+        return workspace.access().read(KeySlot.of(key), own).toByteArray();
     }
 
     private Bytes apply(String service, WorkingKey copy, Bytes command, int field) {

@@ -3,10 +3,10 @@ package dev.quorate.node.call;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.lane.ViewRequest;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.transaction.RunDiscarded;
 import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -197,7 +197,7 @@ final class SharedSnapshot {
 
     private CompletableFuture<Outcome> send(
             GroupId group, ViewRequest request, ReadLevel replica, Duration limit) {
-        return node.groups().apply(group).ask(request.encode(), replica, limit, Reach.FORWARD);
+        return node.groups().apply(group).askInternal(request, replica, limit, Reach.FORWARD);
     }
 
     private void sendToViews(ViewRequest request) {

@@ -8,10 +8,10 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.gather.SharedView;
 import dev.quorate.gather.ViewBorrower;
-import dev.quorate.lane.ViewRequest;
 import dev.quorate.query.Budget;
 import dev.quorate.query.GroupState;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.util.Objects;
@@ -64,7 +64,7 @@ final class GroupRead implements ViewBorrower {
         asked =
                 host.gateway.ask(
                         part.group(),
-                        new ViewRequest.Lend(ticket).encode(),
+                        new ViewRequest.Lend(ticket),
                         level,
                         Duration.ofNanos(waitNanos),
                         NodeInput.Reach.HERE);

@@ -15,7 +15,7 @@ import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.recovery.SurvivingReplica;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.service.OpaqueServices;
-import dev.quorate.session.SessionCommand;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.Journal;
 import dev.quorate.types.Bytes;
@@ -160,9 +160,8 @@ public final class ClusterRecovery {
         }
 
         private static Bytes commandOf(Entry entry) {
-            if (entry.kind() == Entry.Kind.SESSION_COMMAND
-                    && SessionCommand.isOne(entry.payload())) {
-                return SessionCommand.decode(entry.payload()).command();
+            if (GroupEntry.in(entry) instanceof GroupEntry.SessionWrite write) {
+                return write.command();
             }
             return entry.kind() == Entry.Kind.COMMAND ? entry.payload() : Bytes.EMPTY;
         }

@@ -10,6 +10,7 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.node.boundary.NodeBoundary;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -155,8 +156,19 @@ public final class RequestGateway {
         return enter(id, new NodeInput.Transfer(id, group, target, nanos(deadline)), Bytes.EMPTY);
     }
 
+    /// Asks an application's query, unless it has a reserved prefix.
     public CompletableFuture<Outcome> ask(
             GroupId group, Bytes query, ReadLevel level, Duration deadline, Reach reach) {
+        Rejected reserved = GroupQuery.refusalOfReserved(query);
+        return reserved != null
+                ? CompletableFuture.completedFuture(reserved)
+                : ask(group, new GroupQuery.Application(query), level, deadline, reach);
+    }
+
+    /// Asks any query, Quorate's own included.
+    public CompletableFuture<Outcome> ask(
+            GroupId group, GroupQuery typed, ReadLevel level, Duration deadline, Reach reach) {
+        Bytes query = typed.encode();
         long id = lastRequestId.incrementAndGet();
         return enter(
                 id, new NodeInput.Read(id, group, query, level, nanos(deadline), reach), query);

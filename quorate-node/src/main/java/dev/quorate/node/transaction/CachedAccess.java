@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
@@ -117,7 +118,11 @@ abstract class CachedAccess implements SlotAccess {
         for (int i = 0; i < groups.size(); i++) {
             sent.add(
                     gateway.ask(
-                            groups.get(i), queries.get(i).encode(), level, timeout, Reach.FORWARD));
+                            groups.get(i),
+                            new GroupQuery.Slots(queries.get(i)),
+                            level,
+                            timeout,
+                            Reach.FORWARD));
         }
         return gateway.scheduler()
                 .join(

@@ -7,6 +7,7 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.CoordinatorEffect.Held;
 import dev.quorate.transaction.CoordinatorInput;
@@ -247,7 +248,8 @@ final class LockedRun extends CachedAccess {
             }
         }
         TransactionAnswer kept =
-                TransactionAnswer.decode(read(slot, new SlotQuery.KeptResult(name).encode()));
+                TransactionAnswer.decode(
+                        read(slot, new GroupQuery.Slots(new SlotQuery.KeptResult(name)).encode()));
         if (kept.verdict() == TransactionAnswer.Verdict.OVER) {
             throw new UnknownException(
                     "the request id has expired, or is from a wrong clock: if an earlier call was"

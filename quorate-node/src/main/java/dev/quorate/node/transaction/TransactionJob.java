@@ -1,5 +1,6 @@
 package dev.quorate.node.transaction;
 
+import dev.quorate.read.GroupQuery;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.types.RequestId;
@@ -82,6 +83,9 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the
     /// result.
     public static SlotBytes keptResultQuery(RequestId id, int slot) {
-        return new SlotBytes(slot, new SlotQuery.KeptResult(LockedRun.nameOf(id, slot)).encode());
+        return new SlotBytes(
+                slot,
+                new GroupQuery.Slots(new SlotQuery.KeptResult(LockedRun.nameOf(id, slot)))
+                        .encode());
     }
 }

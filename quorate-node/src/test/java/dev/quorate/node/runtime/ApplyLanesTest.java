@@ -1,5 +1,6 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.GoneBack;
@@ -80,7 +81,16 @@ class ApplyLanesTest {
     }
 
     private static Query query(long id, Bytes text, long at, long micros, long asOf) {
-        return new Query(id, G1, text, at, micros, asOf, Long.MAX_VALUE, RoutingTable.EMPTY);
+        return new Query(
+                id,
+                G1,
+                GroupQuery.decode(text),
+                at,
+                micros,
+                asOf,
+                Long.MAX_VALUE,
+                RoutingTable.EMPTY,
+                asOf);
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.quorate.check.Mismatch;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftEffect;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.RegisterMachine;
 import dev.quorate.sim.world.RegisterState;
 import dev.quorate.sim.world.World;
@@ -83,7 +84,7 @@ public final class DivergenceCheck {
     }
 
     private void written(GroupId group, Entry entry) {
-        if (CheckEntry.in(entry) instanceof CheckEntry.Replace(long repair, Member source)
+        if (GroupEntry.checkIn(entry) instanceof CheckEntry.Replace(long repair, Member source)
                 && proposed.putIfAbsent(entry.position(), valueOn(source.node(), group)) == null) {
             List<Member> voters =
                     node(source.node())

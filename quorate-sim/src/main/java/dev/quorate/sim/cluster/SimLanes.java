@@ -1,5 +1,7 @@
 package dev.quorate.sim.cluster;
 
+import java.util.stream.Stream;
+import dev.quorate.read.HeldViews;
 import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.core.MetadataSnapshot;
@@ -269,5 +271,10 @@ public final class SimLanes {
             hash = hash * 31 + state.at(i);
         }
         return hash;
+    }
+
+    /// The views of snapshots, backups and checks that are open.
+    public Stream<HeldViews.View> heldViews() {
+        return factory.heldViews();
     }
 }

@@ -1,5 +1,8 @@
 package dev.quorate.sim.cluster;
 
+import java.util.stream.Stream;
+import dev.quorate.read.HeldViews;
+import java.util.ArrayList;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.ShardedStateMachine;
@@ -34,6 +37,7 @@ final class SimMachines implements StateMachineFactory {
     private final SimNode node;
     private final Map<GroupId, StoredMachine> stored;
     private final TreeSet<GroupId> poisoned = new TreeSet<>();
+    private final List<HeldViews> registries = new ArrayList<>();
 
     /// @param stored the machines as the node's storage holds them; new ones are added
     SimMachines(SimNode node, Map<GroupId, StoredMachine> stored) {
@@ -44,6 +48,11 @@ final class SimMachines implements StateMachineFactory {
     /// Makes the group's state machine throw at its next command.
     void poison(GroupId group) {
         poisoned.add(group);
+    }
+
+    /// The views that this process holds, also of machines that it has closed.
+    Stream<HeldViews.View> heldViews() {
+        return registries.stream().flatMap(views -> views.all().stream());
     }
 
     @Override
@@ -74,7 +83,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// An open machine.
-    private class Opened implements StateMachine {
+    private class Opened implements StateMachine, HeldViews.Holder {
         private final GroupId group;
         private final StoredMachine machine;
         private boolean ended;
@@ -98,6 +107,14 @@ final class SimMachines implements StateMachineFactory {
                 throw new GoneBack("the engine was reopened");
             }
             return machine.apply(commands);
+        }
+
+        @Override
+        public void holdViewsIn(HeldViews views) {
+            registries.add(views);
+            if (machine instanceof HeldViews.Holder holder) {
+                holder.holdViewsIn(views);
+            }
         }
 
         @Override

@@ -1,4 +1,4 @@
-package dev.quorate.lane;
+package dev.quorate.read;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -6,12 +6,8 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
 
-/// A query of a snapshot, which the lane answers in place of the state machine ([MachineViews]).
-/// Needs cluster version 4.
-public sealed interface ViewRequest {
-    /// Begins each request. Applications choose their queries freely, so one byte would not
-    /// identify it.
-    Bytes PREFIX = new BytesWriter().u8(0xFD).text("dev.quorate.view/1").finish();
+/// A query of a snapshot, which the lane answers in place of the state machine .
+public sealed interface ViewRequest extends GroupQuery {
 
     /// Opens a view, under the snapshot's lock. The reply is one byte: 1, or 0 if the machine has
     /// no views.
@@ -38,9 +34,8 @@ public sealed interface ViewRequest {
     /// bits of the mask. Needs no cluster version, since it does not leave the node.
     record Lend(long ticket) implements ViewRequest {}
 
-    /// Encodes the request.
-    default Bytes encode() {
-        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
+    /// Writes what follows the prefix.
+    default BytesWriter writeTo(BytesWriter out) {
         switch (this) {
             case Open(long snapshot) -> out.u8(0).i64(snapshot);
             case ReadLocked(SlotSet mask, Bytes query) -> mask.writeTo(out.u8(1)).bytes(query);
@@ -51,21 +46,11 @@ public sealed interface ViewRequest {
             case Announce(NodeId by) -> out.u8(5).i64(by.value());
             case Lend(long ticket) -> out.u8(6).i64(ticket);
         }
-        return out.finish();
+        return out;
     }
 
-    /// Whether a query is one of these.
-    static boolean isOne(Bytes query) {
-        return query.length() > PREFIX.length()
-                && query.at(0) == PREFIX.at(0)
-                && Bytes.read(query.asBuffer(), PREFIX.length()).equals(PREFIX);
-    }
-
-    /// Decodes a query for which [#isOne] is true.
-    static ViewRequest decode(Bytes query) {
-        BytesReader in = new BytesReader(query);
-        in.u8();
-        in.text();
+    /// Reads what [#writeTo] wrote.
+    static ViewRequest read(BytesReader in) {
         return switch (in.below(7)) {
             case 0 -> new Open(in.i64());
             case 1 -> new ReadLocked(SlotSet.read(in), in.bytes());

@@ -16,19 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The read that asks a group for its holders, waiters and open commits. The leader's core answers
-/// it from memory, without a quorum or the state machine. Needs cluster version 4.
-public final class LockStatusQuery {
-    /// Applications choose their queries freely, so one byte would not identify it.
-    public static final Bytes QUERY =
-            new BytesWriter().u8(0xFD).text("dev.quorate.locks/1").finish();
+/// The codec of the reply to `GroupQuery.LockStatus`: a group's holders, waiters and open commits.
+public final class LockStatusCodec {
 
     private static final List<State> STATES = List.of(State.values());
 
     /// Each list ends after this size: one set of slots can take 32 KiB.
     private static final int LIST_BYTES = 128 << 10;
 
-    private LockStatusQuery() {}
+    private LockStatusCodec() {}
 
     /// Encodes the reply.
     ///
@@ -86,9 +82,9 @@ public final class LockStatusQuery {
                 in.i32(),
                 in.i32(),
                 in.i64(),
-                read(in, LockStatusQuery::holder),
-                read(in, LockStatusQuery::waiter),
-                read(in, LockStatusQuery::openCommit));
+                read(in, LockStatusCodec::holder),
+                read(in, LockStatusCodec::waiter),
+                read(in, LockStatusCodec::openCommit));
     }
 
     private static Holder holder(BytesReader in) {

@@ -1,4 +1,4 @@
-package dev.quorate.backup;
+package dev.quorate.read;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -12,11 +12,14 @@ public sealed interface ExportRequest {
     byte FORMAT = -2;
 
     /// The backup format of the store, whose machines answer these queries themselves. For other
-    /// machines they are wrapped in a [LaneQuery].
+    /// machines they are wrapped in a [GroupQuery.Export].
     String STORE = "the key-value store";
 
     /// First byte of the store's rows that hold a key.
     byte KEY_ROW = 1;
+
+    /// An export that is not read for so long is closed, because its backup has stopped.
+    long LEASE_NANOS = 600_000_000_000L;
 
     /// Number of the export, chosen by the caller.
     long number();
@@ -29,6 +32,23 @@ public sealed interface ExportRequest {
     /// @param from where the last page ended; empty at first
     /// @param bytesMax approximate size of the page
     record Read(long number, VShardId vshard, Bytes from, int bytesMax) implements ExportRequest {}
+
+    /// Where a [Read] of an application's state continues.
+    ///
+    /// @param isUndivided whether it reads the group's undivided data instead of the vShard
+    /// @param page from 0 on
+    record Cursor(boolean isUndivided, long page) {
+        /// Encodes the cursor.
+        public Bytes encode() {
+            return new BytesWriter().u8(isUndivided ? 1 : 0).i64(page).finish();
+        }
+
+        /// Decodes a cursor.
+        public static Cursor decode(Bytes encoded) {
+            BytesReader in = new BytesReader(encoded);
+            return new Cursor(in.below(2) == 1, in.i64());
+        }
+    }
 
     /// Ends the export.
     record End(long number) implements ExportRequest {}
@@ -93,7 +113,7 @@ public sealed interface ExportRequest {
         }
     }
 
-    /// Rows that were written: see [RowChange#list].
+    /// Rows that were written: see `RowChange.list`.
     ///
     /// @param isKnown false if the recording was lost, because the node has restarted or another
     ///   one answers
@@ -153,7 +173,7 @@ public sealed interface ExportRequest {
         };
     }
 
-    /// Whether a query is one of these.
+    /// Whether a query of the store is one of these.
     static boolean isOne(Bytes query) {
         return !query.isEmpty() && query.at(0) == FORMAT;
     }

@@ -1,14 +1,12 @@
-package dev.quorate.backup;
+package dev.quorate.read;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /// Asks one replica of a group of the store for the changes that it has recorded since an
-/// [ArchiveTick]. The reply is a [Page].
+/// `ArchiveTick`. The reply is a [Page].
 ///
 /// @param replica the node to which the query is sent
 /// @param afterMicros earlier changes, and those of this time, are left out
@@ -16,12 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param from number of the first row
 /// @param bytesMax approximate size of the reply
 public record RecordedQuery(
-        NodeId replica, long afterMicros, long recording, long from, int bytesMax) {
-    /// Applications choose their queries freely, so one byte would not identify this one.
-    private static final Bytes PREFIX =
-            new BytesWriter().u8(0xFC).text("dev.quorate.recorded/1").finish();
-
-    private static final int BYTES = PREFIX.length() + 4 * Long.BYTES + Integer.BYTES;
+        NodeId replica, long afterMicros, long recording, long from, int bytesMax)
+        implements GroupQuery {
 
     /// Recorded changes.
     ///
@@ -31,7 +25,7 @@ public record RecordedQuery(
     ///   vShard
     /// @param next number of the row after the last one here
     /// @param end number of the next row that will be written
-    /// @param rows see [RowChange#list]
+    /// @param rows see `RowChange.list`
     /// @param appliedMicros log time of the last applied entry
     /// @param closedMicros rows from `end` on have a later time (rule R33)
     public record Page(
@@ -71,29 +65,11 @@ public record RecordedQuery(
         }
     }
 
-    /// Encodes the query.
-    public Bytes encode() {
-        BytesWriter out = new BytesWriter().raw(PREFIX.toByteArray(), PREFIX.length());
-        return out.i64(replica.value())
-                .i64(afterMicros)
-                .i64(recording)
-                .i64(from)
-                .i32(bytesMax)
-                .finish();
+    BytesWriter writeTo(BytesWriter out) {
+        return out.i64(replica.value()).i64(afterMicros).i64(recording).i64(from).i32(bytesMax);
     }
 
-    /// Decodes a query; null for any other one.
-    public static @Nullable RecordedQuery in(Bytes query) {
-        if (query.length() != BYTES
-                || query.at(0) != PREFIX.at(0)
-                || !PREFIX.isAt(query.toByteArray(), 0)) {
-            return null;
-        }
-        ByteBuffer in = query.asBuffer().position(PREFIX.length());
-        long node = in.getLong();
-        return node <= 0
-                ? null
-                : new RecordedQuery(
-                        new NodeId(node), in.getLong(), in.getLong(), in.getLong(), in.getInt());
+    static RecordedQuery read(BytesReader in) {
+        return new RecordedQuery(new NodeId(in.i64()), in.i64(), in.i64(), in.i64(), in.i32());
     }
 }

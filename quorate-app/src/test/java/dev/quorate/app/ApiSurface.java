@@ -42,6 +42,8 @@ final class ApiSurface {
                     "service.GrowthQuery",
                     "service.ServiceHeap",
                     "service.Spool",
+                    "types.Backoff",
+                    "types.ClusterFeature",
                     "types.Prefixes",
                     "types.PrintableText",
                     "service.SnapshotQuery",

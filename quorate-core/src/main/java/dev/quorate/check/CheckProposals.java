@@ -2,6 +2,7 @@ package dev.quorate.check;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.types.Backoff;
 import java.util.function.Consumer;
 
 /// Proposes the entries of one group's checks, one at a time. Calls are ignored while a proposal is
@@ -15,7 +16,7 @@ final class CheckProposals {
     private boolean isWaiting;
     private long committedIndex;
     private long retryAtNanos;
-    private long pauseNanos = PAUSE_NANOS_MIN;
+    private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
 
     CheckProposals(LedGroup group) {
         this.group = group;
@@ -54,11 +55,10 @@ final class CheckProposals {
     private void ended(Outcome outcome, Consumer<Outcome.Applied> then) {
         isWaiting = false;
         if (outcome instanceof Outcome.Applied applied) {
-            pauseNanos = PAUSE_NANOS_MIN;
+            backoff.reset();
             then.accept(applied);
         } else {
-            retryAtNanos = group.now().nanos() + pauseNanos;
-            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            retryAtNanos = group.now().nanos() + backoff.nextNanos(group.now().nanos());
         }
     }
 }

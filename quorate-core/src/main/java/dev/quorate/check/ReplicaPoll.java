@@ -7,6 +7,7 @@ import dev.quorate.check.CheckMessage.Scanned;
 import dev.quorate.check.CheckMessage.Spans;
 import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.check.CheckMessage.Unable;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ final class ReplicaPoll {
     private final SortedMap<NodeId, Finding> findings = new TreeMap<>();
     private final SortedMap<NodeId, Long> deadlinesNanos = new TreeMap<>();
     private long askAtNanos;
-    private long pauseNanos = PAUSE_NANOS_MIN;
+    private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
 
     /// @param awaitsRebuilds whether to wait for replicas that get a snapshot, however long it
     ///   takes
@@ -48,8 +49,8 @@ final class ReplicaPoll {
         long now = group.now().nanos();
         deadlinesNanos.values().removeIf(deadline -> now - deadline >= 0);
         if (now - askAtNanos >= 0) {
-            askAtNanos = now + pauseNanos;
-            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            askAtNanos = now + backoff.nextNanos(now);
+
             List.copyOf(deadlinesNanos.keySet()).forEach(node -> group.ask(node, question));
         }
         return deadlinesNanos.isEmpty();

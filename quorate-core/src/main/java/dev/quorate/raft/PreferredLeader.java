@@ -1,5 +1,6 @@
 package dev.quorate.raft;
 
+import dev.quorate.types.Backoff;
 import dev.quorate.types.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
@@ -21,16 +22,18 @@ final class PreferredLeader {
     /// Maximum number of times that the wait doubles.
     private static final int BACK_OFF_MAX = 6;
 
-    private final long leastNanos;
+    private final long mostNanos;
+    private final Backoff backoff;
     private int healthyBeats;
     private long term;
     private @Nullable ReplicaId preferred;
-    private long waitNanos;
+    private boolean hasTried;
     private long waitUntilNanos;
 
     /// @param electionNanos shortest election timeout
     PreferredLeader(long electionNanos) {
-        leastNanos = electionNanos * WAIT_TIMEOUTS;
+        mostNanos = (electionNanos * WAIT_TIMEOUTS) << BACK_OFF_MAX;
+        backoff = new Backoff(electionNanos * WAIT_TIMEOUTS, mostNanos);
     }
 
     /// Called at every heartbeat of a leader.
@@ -42,14 +45,14 @@ final class PreferredLeader {
     boolean beat(long nowNanos, long leads, ReplicaId should, boolean healthy) {
         if (!should.equals(preferred)) {
             preferred = should;
-            waitNanos = 0;
+            hasTried = false;
         }
         if (leads != term) {
             term = leads;
             healthyBeats = 0;
         }
         healthyBeats = healthy ? healthyBeats + 1 : 0;
-        if (healthyBeats < HEALTHY_BEATS || (waitNanos > 0 && nowNanos - waitUntilNanos < 0)) {
+        if (healthyBeats < HEALTHY_BEATS || (hasTried && nowNanos - waitUntilNanos < 0)) {
             return false;
         }
         healthyBeats = 0;
@@ -58,9 +61,10 @@ final class PreferredLeader {
     }
 
     private void backOff(long nowNanos) {
-        long mostNanos = leastNanos << BACK_OFF_MAX;
-        boolean anew = waitNanos == 0 || nowNanos - waitUntilNanos > mostNanos;
-        waitNanos = anew ? leastNanos : Math.min(2 * waitNanos, mostNanos);
-        waitUntilNanos = nowNanos + waitNanos;
+        if (!hasTried || nowNanos - waitUntilNanos > mostNanos) {
+            backoff.reset();
+        }
+        hasTried = true;
+        waitUntilNanos = nowNanos + backoff.nextCeilingNanos();
     }
 }

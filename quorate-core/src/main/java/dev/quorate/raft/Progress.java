@@ -15,55 +15,112 @@ import org.jspecify.annotations.Nullable;
 /// append that follows the last one sent. Repeating the entries would slow it down further.
 final class Progress {
     private final Member peer;
-    private final RaftConfig.Limits limits;
 
     /// Consecutive heartbeats at which a learner must have caught up before it may vote.
     static final int CAUGHT_UP_BEATS = 3;
 
     private enum Mode {
+        /// The end of the matching log is unknown: one append is in flight at a time.
         PROBE,
+        /// The log matches up to `matchIndex`: appends are pipelined within the window.
         REPLICATE,
+        /// The follower needs compacted entries, and gets no append.
         SNAPSHOT,
     }
 
-    private long nextIndex;
-    private long matchIndex;
-    private long matchRound;
-    private long lostIndex;
     private Mode mode = Mode.PROBE;
+
+    // ---- the follower's log ----
+
+    /// The next entry to send. While replicating, it advances when an append is sent, so the
+    /// entries between `matchIndex` and it are in flight. Invariant: `matchIndex < nextIndex`.
+    private long nextIndex;
+
+    /// The follower has the leader's log up to here on disk. It counts for the commit index, and
+    /// falls only to 0, when the follower has lost data.
+    private long matchIndex;
+
+    /// The leader's latest round when `matchIndex` last rose. A rejection of a later round was
+    /// written after that acknowledgement.
+    private long matchRound;
+
+    /// The `matchIndex` before the follower lost data (rule R7); 0 if it has not.
+    private long lostIndex;
+
+    // ---- appends in flight ----
+
+    /// The unacknowledged appends. Empty unless replicating.
+    private final InflightAppends inflight;
+
+    /// Whether the one append of [Mode#PROBE] is in flight.
     private boolean probeSent;
+
+    /// The last index of that append.
     private long probeEnd;
-    private boolean isPollDue;
+
+    /// Whether a poll has followed that append, so that a rejection may name `probeEnd`.
     private boolean isProbePolled;
+
+    /// Whether the last heartbeat has found the follower late, and no poll was sent since.
+    private boolean isPollDue;
+
+    /// Whether the next entries are being read from disk. Nothing is sent meanwhile.
     private boolean readingLog;
 
-    private final long[] sentUpTo;
-    private final int[] sentBytes;
-    private int head;
-    private int inflight;
-    private long inflightBytes;
-
-    private long heardNanos;
-    private boolean answered;
+    /// When `matchIndex` last rose, or the window last began to fill. Polls count from here.
     private long progressedNanos;
+
+    /// When `matchIndex` last rose. It shows that the follower's disk works.
     private long acceptedNanos;
+
+    // ---- contact, for check-quorum, ReadIndex and leases ----
+
+    /// When the follower last replied. It also begins anew at the election and after a sleep.
+    private long heardNanos;
+
+    /// Whether the follower has replied to this leader at all.
+    private boolean answered;
+
+    /// The latest confirmation round that it has answered. A read waits until a quorum has reached
+    /// its round.
     private long round;
+
+    /// See [#leaseSentNanos()].
     private long leaseSentNanos = -1;
+
+    // ---- snapshots and membership ----
+
+    /// The last index of the snapshot that was offered in [Mode#SNAPSHOT].
     private long offeredIndex;
-    private long removalRound = -1;
+
+    /// See [#followsSnapshot()].
     private boolean followsSnapshot;
+
+    /// The end of the leader's log at the previous heartbeat.
     private long previousLastIndex;
+
+    /// Consecutive heartbeats at which `matchIndex` had reached `previousLastIndex`.
     private int caughtUpBeats;
+
+    /// The leader's round when the follower's removal was committed; -1 before.
+    private long removalRound = -1;
+
+    // ---- fitness to lead ----
+
+    /// The follower's latest report of an impairment, such as a slow disk; null for none.
     private RaftMessage.@Nullable FollowerStatus status;
+
+    /// When that report expires, unless it is repeated.
     private long statusUntilNanos;
+
+    /// Failed leadership transfers to this follower.
     private int timesNotElected;
 
     Progress(Member peer, RaftConfig.Limits limits, long lastIndex, long nowNanos) {
         this.peer = peer;
-        this.limits = limits;
+
         this.nextIndex = lastIndex + 1;
-        this.sentUpTo = new long[limits.inflightMessages()];
-        this.sentBytes = new int[limits.inflightMessages()];
+        this.inflight = new InflightAppends(limits);
         this.heardNanos = nowNanos;
         this.progressedNanos = nowNanos;
         this.acceptedNanos = nowNanos;
@@ -170,9 +227,7 @@ final class Progress {
         if (mode != Mode.REPLICATE) {
             return mode == Mode.PROBE && !probeSent;
         }
-        return nextIndex <= lastIndex
-                && inflight < limits.inflightMessages()
-                && inflightBytes < limits.inflightBytes();
+        return nextIndex <= lastIndex && inflight.hasRoom();
     }
 
     /// Records that an append which ends at `lastIndex` was sent.
@@ -183,14 +238,10 @@ final class Progress {
             isProbePolled = false;
             return;
         }
-        if (inflight == 0) {
+        if (inflight.isEmpty()) {
             progressedNanos = nowNanos;
         }
-        int slot = (head + inflight) % sentUpTo.length;
-        sentUpTo[slot] = lastIndex;
-        sentBytes[slot] = bytes;
-        inflight++;
-        inflightBytes += bytes;
+        inflight.add(lastIndex, bytes);
         nextIndex = lastIndex + 1;
     }
 
@@ -212,11 +263,7 @@ final class Progress {
             nextIndex = matchIndex + 1;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
-        while (inflight > 0 && sentUpTo[head] <= matchIndex) {
-            inflightBytes -= sentBytes[head];
-            head = (head + 1) % sentUpTo.length;
-            inflight--;
-        }
+        inflight.acknowledge(matchIndex);
     }
 
     /// Whether the follower no longer needs the offered snapshot: it has installed it, or it has
@@ -272,8 +319,7 @@ final class Progress {
         nextIndex = Math.max(matchIndex + 1, Math.min(next, nextIndex));
         mode = Mode.PROBE;
         probeSent = false;
-        inflight = 0;
-        inflightBytes = 0;
+        inflight.clear();
     }
 
     /// Marks that the follower needs compacted entries, and so a snapshot.
@@ -281,8 +327,7 @@ final class Progress {
         mode = Mode.SNAPSHOT;
         offeredIndex = Long.MAX_VALUE;
         followsSnapshot = false;
-        inflight = 0;
-        inflightBytes = 0;
+        inflight.clear();
         readingLog = false;
     }
 
@@ -335,12 +380,13 @@ final class Progress {
         isPollDue =
                 mode == Mode.PROBE
                         ? probeSent
-                        : inflight > 0 && nowNanos - progressedNanos > limitNanos;
+                        : !inflight.isEmpty() && nowNanos - progressedNanos > limitNanos;
     }
 
     /// Whether to send a poll now; true once for each [#tick] that asked for one.
     boolean takePoll() {
-        boolean isDue = isPollDue && !hasLost() && (mode == Mode.PROBE ? probeSent : inflight > 0);
+        boolean isDue =
+                isPollDue && !hasLost() && (mode == Mode.PROBE ? probeSent : !inflight.isEmpty());
         isPollDue = false;
         isProbePolled |= isDue;
         return isDue;

@@ -1,5 +1,6 @@
 package dev.quorate.raft;
 
+import dev.quorate.types.Backoff;
 import dev.quorate.raft.Role.Follower;
 import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
@@ -37,7 +38,7 @@ final class SnapshotInstaller {
     private Step step = Step.NONE;
     private long ticket;
     private boolean keepsSuffix;
-    private long waitNanos;
+    private @Nullable Backoff backoff;
     private long waitUntilNanos;
     private boolean finished;
     private long finishedNanos;
@@ -172,15 +173,16 @@ final class SnapshotInstaller {
     }
 
     private boolean isBackingOff(Moment now) {
-        return waitNanos > 0 && now.nanos() - waitUntilNanos < 0;
+        return backoff != null && now.nanos() - waitUntilNanos < 0;
     }
 
     private void backOff(Moment now) {
         long least = replica.electionTimer().electionNanos();
         long most = least << BACK_OFF_MAX;
-        boolean anew = waitNanos == 0 || now.nanos() - waitUntilNanos > most;
-        waitNanos = anew ? least : Math.min(2 * waitNanos, most);
-        waitUntilNanos = now.nanos() + waitNanos;
+        if (backoff == null || now.nanos() - waitUntilNanos > most) {
+            backoff = new Backoff(least, most);
+        }
+        waitUntilNanos = now.nanos() + backoff.nextCeilingNanos();
     }
 
     // ---- installation --------------------------------------------------------------------------

@@ -6,6 +6,7 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.Outcome.Unknown;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class WatchCursor {
     private long index;
     private boolean asksLeader;
     private boolean waits;
-    private long pauseNanos = PAUSE_NANOS_MIN;
+    private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
     private long behindNanos;
 
     // the group of the last reply
@@ -75,8 +76,9 @@ public final class WatchCursor {
         epoch = epoch == 0 ? ownerEpoch : epoch;
         if (canFollow && ownerEpoch < epoch) {
             // an earlier owner would take the index for one of its own log
-            behindNanos += group == null ? pauseNanos : 0;
-            return behindNanos > BEHIND_NANOS_MAX ? new Step.Moved() : backOff();
+            Step.Pause pause = backOff();
+            behindNanos += group == null ? pause.nanos() : 0;
+            return behindNanos > BEHIND_NANOS_MAX ? new Step.Moved() : pause;
         }
         if (!canFollow && ownerEpoch != 0 && ownerEpoch != epoch) {
             return new Step.Moved();
@@ -109,7 +111,7 @@ public final class WatchCursor {
             return new Step.Moved();
         }
         group = applied.group();
-        pauseNanos = PAUSE_NANOS_MIN;
+        backoff.reset();
         WatchReply reply =
                 asked.follows()
                         ? WatchReply.decode(applied.result())
@@ -130,10 +132,8 @@ public final class WatchCursor {
         };
     }
 
-    private Step backOff() {
-        Step pause = new Step.Pause(pauseNanos);
-        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    private Step.Pause backOff() {
         waits = false;
-        return pause;
+        return new Step.Pause(backoff.nextNanos(index));
     }
 }

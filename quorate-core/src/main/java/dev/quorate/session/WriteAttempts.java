@@ -1,6 +1,7 @@
 package dev.quorate.session;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.types.Backoff;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class WriteAttempts {
     private final long endNanos;
     private final boolean isShared;
     private long sendNanos;
-    private long pauseNanos = PAUSE_NANOS_MIN;
+    private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
     private int open;
     private boolean isStopped;
     private @Nullable Outcome last;
@@ -78,8 +79,7 @@ public final class WriteAttempts {
         isStopped |=
                 outcome instanceof Outcome.Rejected refused
                         && refused.retry() == Outcome.Retry.NEVER;
-        sendNanos = nowNanos + random.nextLong(pauseNanos / 2, pauseNanos);
-        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        sendNanos = nowNanos + backoff.nextNanos(random.nextLong());
     }
 
     /// No further attempt is sent, because the node stops.

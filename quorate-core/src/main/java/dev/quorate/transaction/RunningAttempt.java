@@ -3,6 +3,17 @@ package dev.quorate.transaction;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.transaction.AttemptPhase.Committing;
+import dev.quorate.transaction.AttemptPhase.Confirming;
+import dev.quorate.transaction.AttemptPhase.Ended;
+import dev.quorate.transaction.AttemptPhase.Extending;
+import dev.quorate.transaction.AttemptPhase.Locking;
+import dev.quorate.transaction.AttemptPhase.Run;
+import dev.quorate.transaction.AttemptPhase.Running;
+import dev.quorate.transaction.AttemptPhase.Staging;
+import dev.quorate.transaction.AttemptPhase.Step;
+import dev.quorate.transaction.AttemptPhase.Waiting;
+import dev.quorate.transaction.AttemptPhase.WithRun;
 import dev.quorate.transaction.CoordinatorEffect.Held;
 import dev.quorate.transaction.CoordinatorInput.Begin;
 import dev.quorate.transaction.CoordinatorInput.Extend;
@@ -22,12 +33,11 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The coordinator's side of one attempt: locks, lets the bodies run, and commits.
+/// The coordinator's side of one attempt: two-phase locking, the bodies, and then two-phase commit.
+/// [AttemptPhase] lists the steps.
 final class RunningAttempt {
     private static final long PAUSE_NANOS_MAX = 100_000_000;
     private static final int READ_MILLIS_MAX = 60_000;
@@ -36,16 +46,6 @@ final class RunningAttempt {
     /// behind other snapshots.
     private static final int LONG_SNAPSHOT_MILLIS = 1_000;
 
-    private enum Phase {
-        /// It lacks a grant, and so returns others for older requests.
-        LOCKING,
-        /// Bodies run, or their writes are staged.
-        RUNNING,
-        /// The commit is sent: only the home can tell the outcome.
-        COMMITTING,
-        ENDED
-    }
-
     private final TransactionCoordinator coordinator;
     private final TransactionPort port;
     private final Attempt attempt;
@@ -53,24 +53,13 @@ final class RunningAttempt {
     private final SlotSet claim;
     private final long endNanos;
     private final AttemptGrants grants = new AttemptGrants();
-    private Phase phase = Phase.LOCKING;
+    private AttemptPhase phase;
 
-    /// Whether the home has committed the entry of the commit, and has yet to apply it.
-    private BooleanSupplier isCommitApplying = () -> false;
-
+    /// The slots to lock: those that were declared, and those that bodies have used since.
     private SlotSet wanted = SlotSet.NONE;
+
+    /// The reads for which a body last needed further slots. They are answered with the locks.
     private List<SlotBytes> laterReads = List.of();
-
-    // the run whose results count, 0 for none; and the last grant that it knows
-    private long run;
-    private int lastShown;
-    private int unconfirmed;
-
-    // since when it holds some of its first grants
-    private long heldSinceNanos;
-
-    private @Nullable Runnable retry;
-    private long retryNanos;
 
     /// @param endNanos until when it may send its commit
     RunningAttempt(
@@ -85,11 +74,12 @@ final class RunningAttempt {
         this.endNanos = endNanos;
         jobs = batch.jobs;
         claim = batch.claim;
-        retryNanos = port.nanos();
+        long startNanos = port.nanos();
         for (PendingTransaction job : jobs) {
             wanted = wanted.union(job.slots);
-            retryNanos = job.notBeforeNanos - retryNanos > 0 ? job.notBeforeNanos : retryNanos;
+            startNanos = job.notBeforeNanos - startNanos > 0 ? job.notBeforeNanos : startNanos;
         }
+        phase = new Waiting(startNanos);
     }
 
     long id() {
@@ -100,16 +90,18 @@ final class RunningAttempt {
         return claim;
     }
 
+    /// Requests the first locks, once the backoff has passed.
     void start() {
-        retry =
-                () -> {
-                    request(lockedFirst());
-                    advance();
-                };
-        retryIfDue();
+        if (phase instanceof Waiting(long untilNanos) && port.nanos() - untilNanos >= 0) {
+            phase = new Locking(port.nanos());
+            request(lockedFirst());
+            advance();
+        }
     }
 
-    /// The stalled slots. A snapshot takes their whole groups, or it would wait twice for each.
+    /// The slots that are locked before the others, because their last request has failed: the
+    /// attempt holds no other lock while it waits for them. A snapshot takes their whole groups, or
+    /// it would wait twice for each.
     private SlotSet lockedFirst() {
         SlotSet stalled = coordinator.queue().stalledAmong(wanted);
         if (stalled.isEmpty() || !jobs.getFirst().locksAll()) {
@@ -122,7 +114,7 @@ final class RunningAttempt {
 
     /// Adds a transaction, if no body has run yet and its slots are covered.
     boolean join(PendingTransaction job) {
-        return run == 0
+        return !(phase instanceof WithRun)
                 && jobs.size() < port.limits().batchMax()
                 && job.sharesWith(jobs.getFirst())
                 && (attempt.writes() || !job.writes())
@@ -140,18 +132,19 @@ final class RunningAttempt {
         if (!grants.isComplete()) {
             return;
         }
-        phase = Phase.RUNNING;
-        if (run == 0) {
-            run = coordinator.newRun(this);
+        if (phase instanceof WithRun begun) {
+            Run run = begun.run();
+            phase = new Running(new Run(run.id(), grants.lastNumber()));
+            coordinator.emit(new CoordinatorEffect.Resume(run.id(), grants.after(run.lastGrant())));
+        } else {
+            long run = coordinator.newRun(this);
+            phase = new Running(new Run(run, grants.lastNumber()));
             coordinator.emit(
                     new CoordinatorEffect.Run(
                             run,
                             jobs.stream().map(PendingTransaction::id).toList(),
                             grants.after(0)));
-        } else {
-            coordinator.emit(new CoordinatorEffect.Resume(run, grants.after(lastShown)));
         }
-        lastShown = grants.lastNumber();
     }
 
     private void request(SlotSet missing) {
@@ -186,7 +179,7 @@ final class RunningAttempt {
     }
 
     private void locked(Lock lock, List<SlotBytes> reads, Outcome outcome) {
-        boolean isWanted = phase != Phase.ENDED && grants.isRequested(lock.number());
+        boolean isWanted = !(phase instanceof Ended) && grants.isRequested(lock.number());
         if (outcome instanceof Outcome.Applied applied) {
             TransactionAnswer answer = TransactionAnswer.decode(applied.result());
             GrantId id = new GrantId(applied.group(), answer.index(), attempt.id(), lock.number());
@@ -195,8 +188,8 @@ final class RunningAttempt {
                 coordinator.release(id);
                 return;
             }
-            if (run == 0 && grants.isEmpty()) {
-                heldSinceNanos = port.nanos();
+            if (phase instanceof Locking && grants.isEmpty()) {
+                phase = new Locking(port.nanos());
             }
             grants.granted(
                     new Held(id, lock.slots(), answer.stampMicros(), reads, answer.values()));
@@ -219,7 +212,7 @@ final class RunningAttempt {
 
     /// An older request waits for a grant that the attempt [may use][#mayUse].
     void askedToYield(GrantId grant) {
-        if (phase != Phase.LOCKING) {
+        if (!waitsForLock()) {
             return;
         }
         port.count(Event.YIELD, 1);
@@ -230,15 +223,20 @@ final class RunningAttempt {
         SlotSet before = grants.covered();
         grants.giveUp(grant.number());
         coordinator.release(grant);
-        discardRun();
+        if (phase instanceof Extending(Run run)) {
+            coordinator.discard(run.id());
+            phase = new Locking(port.nanos());
+        }
         request(before.minus(grants.covered()));
     }
 
-    private void discardRun() {
-        if (run != 0) {
-            coordinator.discard(run);
-            run = 0;
-        }
+    private boolean waitsForLock() {
+        return phase instanceof Locking || phase instanceof Extending;
+    }
+
+    /// The run of a phase that has one. The coordinator drops the inputs of discarded runs.
+    private Run run() {
+        return ((WithRun) phase).run();
     }
 
     // ---- running ----
@@ -256,7 +254,7 @@ final class RunningAttempt {
                                                     write.cleanUp(),
                                                     Bytes.EMPTY))
                                     .iterator(),
-                            this::advance);
+                            /* commit= */ null);
                 }
             }
             case Ran ran -> ran(ran);
@@ -282,7 +280,7 @@ final class RunningAttempt {
             }
         }
         laterReads = more.reads();
-        phase = Phase.LOCKING;
+        phase = new Extending(run());
         advance();
     }
 
@@ -344,7 +342,7 @@ final class RunningAttempt {
             return;
         }
         AttemptGrants.Plan plan = grants.plan(attempt, ran, port.limits().commitBytesMax());
-        stage(plan.stages().iterator(), () -> commit(plan.commit()));
+        stage(plan.stages().iterator(), plan.commit());
     }
 
     /// Ends the attempt if not every node could apply a command.
@@ -356,24 +354,17 @@ final class RunningAttempt {
         return refusal == null;
     }
 
-    private void stage(Iterator<Stage> stages, Runnable then) {
-        if (!stages.hasNext()) {
-            then.run();
-            return;
+    /// @param commit null if a body continues after the stages
+    private void stage(Iterator<Stage> stages, @Nullable Commit commit) {
+        if (stages.hasNext()) {
+            Step step = new Step(stages.next(), port.nanos());
+            phase = new Staging(run(), step, stages, commit);
+            send(step);
+        } else if (commit != null) {
+            commit(commit);
+        } else {
+            advance();
         }
-        Stage next = stages.next();
-        send(
-                next.grant()::group,
-                next,
-                port.nanos(),
-                applied -> {
-                    if (TransactionAnswer.verdictOf(applied) == Verdict.DONE) {
-                        grants.used(applied.stampMicros());
-                        stage(stages, then);
-                    } else {
-                        grantLost(applied.group() + " has ended its lock");
-                    }
-                });
     }
 
     // ---- ending ----
@@ -381,19 +372,9 @@ final class RunningAttempt {
     /// What was read is one state only if no group has ended its grant early (rule R31).
     private void confirmReads() {
         List<Held> all = grants.after(0);
-        unconfirmed = all.size();
+        phase = new Confirming(run(), all.size());
         for (Held grant : all) {
-            send(
-                    grant.id()::group,
-                    new Finish(grant.id()),
-                    port.nanos(),
-                    applied -> {
-                        if (TransactionAnswer.verdictOf(applied) != Verdict.DONE) {
-                            grantLost("it has read for longer than writers wait");
-                        } else if (--unconfirmed == 0) {
-                            succeed();
-                        }
-                    });
+            send(new Step(new Finish(grant.id()), port.nanos()));
         }
     }
 
@@ -402,49 +383,64 @@ final class RunningAttempt {
             retryLater("no leader is known for " + port.ownerOf(attempt.home()));
             return;
         }
-        phase = Phase.COMMITTING;
-        send(
-                () -> port.ownerOf(attempt.home()),
-                commit,
-                port.nanos(),
-                applied -> {
-                    Verdict verdict = TransactionAnswer.verdictOf(applied);
-                    if (verdict == Verdict.COMMITTED) {
-                        succeed();
-                    } else if (verdict == Verdict.ABORTED) {
-                        retryLater("a leader took this node for failed, and aborted it");
-                    } else {
-                        endInDoubt(applied.group() + " does not keep its decision any more");
-                    }
-                });
+        Step step = new Step(commit, port.nanos());
+        phase = new Committing(run(), step);
+        send(step);
     }
 
-    /// Sends an entry until it is applied or the attempt ends.
-    private void send(
-            Supplier<GroupId> group,
-            TransactionEntry entry,
-            long sinceNanos,
-            Consumer<Outcome.Applied> then) {
-        long timeoutNanos = port.limits().timeoutNanos(port.nanos() - sinceNanos);
-        Consumer<Outcome> answered =
-                outcome -> {
-                    if (phase == Phase.ENDED) {
-                        return;
-                    }
-                    if (outcome instanceof Outcome.Applied applied) {
-                        then.accept(applied);
-                    } else if (!attempt.writes()) {
-                        retryLater(sentenceOf(outcome));
-                    } else if (phase == Phase.COMMITTING || !failsForGood(outcome)) {
-                        jobs.forEach(job -> job.obstacle = sentenceOf(outcome));
-                        retry = () -> send(group, entry, sinceNanos, then);
-                    }
+    private void send(Step step) {
+        step.mustResend = false;
+        GroupId group =
+                switch (step.entry) {
+                    case Stage stage -> stage.grant().group();
+                    case Finish finish -> finish.grant().group();
+                    default -> port.ownerOf(attempt.home());
                 };
-        if (phase == Phase.COMMITTING && jobs.stream().anyMatch(job -> job.begin.awaitsResult())) {
-            isCommitApplying =
-                    port.proposeAwaitingResult(group.get(), entry, timeoutNanos, answered);
+        long timeoutNanos = port.limits().timeoutNanos(port.nanos() - step.sinceNanos);
+        Consumer<Outcome> answered = outcome -> answered(step, outcome);
+        if (phase instanceof Committing
+                && jobs.stream().anyMatch(job -> job.begin.awaitsResult())) {
+            step.isApplying = port.proposeAwaitingResult(group, step.entry, timeoutNanos, answered);
         } else {
-            port.propose(group.get(), entry, timeoutNanos, answered);
+            port.propose(group, step.entry, timeoutNanos, answered);
+        }
+    }
+
+    private void answered(Step step, Outcome outcome) {
+        if (phase instanceof Ended) {
+            return;
+        }
+        if (outcome instanceof Outcome.Applied applied) {
+            applied(applied, TransactionAnswer.verdictOf(applied));
+        } else if (!attempt.writes()) {
+            retryLater(sentenceOf(outcome));
+        } else if (phase instanceof Committing || !failsForGood(outcome)) {
+            jobs.forEach(job -> job.obstacle = sentenceOf(outcome));
+            step.mustResend = true;
+        }
+    }
+
+    /// A group has applied the step of the present phase.
+    private void applied(Outcome.Applied applied, Verdict verdict) {
+        switch (phase) {
+            case Staging _ when verdict != Verdict.DONE ->
+                    grantLost(applied.group() + " has ended its lock");
+            case Staging staging -> {
+                grants.used(applied.stampMicros());
+                stage(staging.rest(), staging.commit());
+            }
+            case Confirming _ when verdict != Verdict.DONE ->
+                    grantLost("it has read for longer than writers wait");
+            case Confirming(Run run, int left) when left > 1 ->
+                    phase = new Confirming(run, left - 1);
+            case Confirming _ -> succeed();
+            case Committing _ when verdict == Verdict.COMMITTED -> succeed();
+            case Committing _ when verdict == Verdict.ABORTED ->
+                    retryLater("a leader took this node for failed, and aborted it");
+            case Committing _ ->
+                    endInDoubt(applied.group() + " does not keep its decision any more");
+            case Waiting _, Locking _, Running _, Extending _, Ended _ ->
+                    throw new IllegalStateException(phase + " has sent no step");
         }
     }
 
@@ -531,52 +527,72 @@ final class RunningAttempt {
     }
 
     private void end(@Nullable List<GrantId> named) {
-        phase = Phase.ENDED;
-        retry = null;
-        discardRun();
+        if (phase instanceof WithRun begun) {
+            coordinator.discard(begun.run().id());
+        }
+        phase = new Ended();
         coordinator.ended(this, named);
     }
 
-    /// Checks deadlines, and retries.
+    /// Checks deadlines, and then sends what is due.
     void tick() {
-        long now = port.nanos();
-        AttemptGrants.Asked stuck = phase == Phase.LOCKING ? grants.withoutLeader(port) : null;
+        AttemptGrants.Asked stuck = waitsForLock() ? grants.withoutLeader(port) : null;
         if (stuck != null) {
             coordinator.queue().stall(stuck.slots());
             retryLater("no leader is known for " + stuck.group());
-        } else if (phase == Phase.COMMITTING) {
-            awaitCommit(now - port.limits().graceNanos());
-        } else if (run == 0) {
-            List<PendingTransaction> late = jobs.stream().filter(job -> job.isLate(now)).toList();
-            jobs.removeAll(late);
-            coordinator.timedOut(late);
-            if (jobs.isEmpty()) {
-                abandon();
-            } else if (now - endNanos >= 0) {
-                retryLater(jobs.getFirst().obstacle);
-            } else {
-                returnIdleGrants(now);
-            }
-        } else if (now - endNanos >= 0
-                || jobs.stream().anyMatch(job -> job.isLate(now - port.limits().graceNanos()))) {
-            // the writes of a run cannot be separated, so one late job does not end it at once
-            divide(
-                    phase == Phase.LOCKING || retry != null
-                            ? jobs.getFirst().obstacle
-                            : "its body and its writes have taken too long");
+            return;
         }
-        retryIfDue();
+        long now = port.nanos();
+        switch (phase) {
+            case Waiting _, Locking _ -> awaitLocks(now);
+            case Extending _ -> endIfLate(now, jobs.getFirst().obstacle);
+            case Staging staging when staging.step().mustResend ->
+                    endIfLate(now, jobs.getFirst().obstacle);
+            case Running _, Staging _, Confirming _ ->
+                    endIfLate(now, "its body and its writes have taken too long");
+            case Committing(_, Step step) -> awaitCommit(step, now - port.limits().graceNanos());
+            case Ended _ -> {}
+        }
+        switch (phase) {
+            case Waiting _ -> start();
+            case Staging(_, Step step, _, _) when step.mustResend -> send(step);
+            case Committing(_, Step step) when step.mustResend -> send(step);
+            case Locking _, WithRun _, Ended _ -> {}
+        }
+    }
+
+    /// Before a body has run, each transaction can leave the attempt at its own deadline.
+    private void awaitLocks(long now) {
+        List<PendingTransaction> late = jobs.stream().filter(job -> job.isLate(now)).toList();
+        jobs.removeAll(late);
+        coordinator.timedOut(late);
+        if (jobs.isEmpty()) {
+            abandon();
+        } else if (now - endNanos >= 0) {
+            retryLater(jobs.getFirst().obstacle);
+        } else if (phase instanceof Locking(long heldSinceNanos)) {
+            returnIdleGrants(heldSinceNanos, now);
+        }
+    }
+
+    /// The writes of a run cannot be separated, so one late transaction ends it only after a grace
+    /// period.
+    private void endIfLate(long now, String why) {
+        if (now - endNanos >= 0
+                || jobs.stream().anyMatch(job -> job.isLate(now - port.limits().graceNanos()))) {
+            divide(why);
+        }
     }
 
     /// Each transaction waits for the outcome until its own deadline is older than the grace. One
     /// that awaits its result also waits for a busy state machine.
-    private void awaitCommit(long lateNanos) {
+    private void awaitCommit(Step step, long lateNanos) {
         boolean isOver = lateNanos - endNanos >= 0;
         List<PendingTransaction> late =
                 jobs.stream()
                         .filter(job -> isOver || job.isLate(lateNanos))
                         .filter(job ->
-                                !(job.begin.awaitsResult() && isCommitApplying.getAsBoolean()))
+                                !(job.begin.awaitsResult() && step.isApplying.getAsBoolean()))
                         .toList();
         if (late.isEmpty()) {
             return;
@@ -591,9 +607,10 @@ final class RunningAttempt {
         }
     }
 
-    /// A snapshot that waits for one group returns the others, unless their leaders end its grants
-    /// as early. It holds them for as long as it had waited before, so that it cannot starve.
-    private void returnIdleGrants(long now) {
+    /// A snapshot that waits for one group releases its locks in the other groups, so that their
+    /// writers can continue. It first holds them for as long as it has waited before, so it cannot
+    /// starve. If the locks expire sooner than that, the leaders end them.
+    private void returnIdleGrants(long heldSinceNanos, long now) {
         PendingTransaction job = jobs.getFirst();
         if (!job.locksAll()) {
             return;
@@ -608,14 +625,6 @@ final class RunningAttempt {
                 grants.giveUp(idle.number());
                 coordinator.release(idle);
             }
-        }
-    }
-
-    private void retryIfDue() {
-        Runnable due = retry;
-        if (due != null && port.nanos() - retryNanos >= 0) {
-            retry = null;
-            due.run();
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ClusterExport;
@@ -78,7 +79,11 @@ final class BankArchive {
         }
         ReplicaFollower follower =
                 new ReplicaFollower(
-                        export, process.id, bounds, ArchiveSettings.lineage(view), untilMicros);
+                        new ArchiveClient(process.node.wholeState(), process.node::group, process),
+                        process.id,
+                        bounds,
+                        ArchiveSettings.lineage(view),
+                        untilMicros);
         bank.count(base == null ? "begun archives" : "continued archives");
         try {
             while (!isStopped && !bank.random.chance(0.1)) {

@@ -6,13 +6,14 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeFollower;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
-import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.coordination.Subscription;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class ChangeArchive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeArchive.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final long LAG_MICROS_MAX = 10_000_000;
-    private static final long RETRY_MILLIS_MAX = 20_000;
+
     private static final double MILLIS_PER_SECOND = 1_000;
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
     private static final Duration START_MAX = Duration.ofSeconds(30);
@@ -94,7 +95,7 @@ final class ChangeArchive implements AutoCloseable {
     private boolean creates;
 
     /// Pause before the next sequence; longer while none can begin, for example on a full disk.
-    private long retryMillis = ROUND_MILLIS;
+    private final Backoff backoff = new Backoff(1_000_000_000, 20_000_000_000L);
 
     private record Latest(Path backup, Instant at) {}
 
@@ -209,15 +210,14 @@ final class ChangeArchive implements AutoCloseable {
             while (closing.getCount() > 0) {
                 try {
                     write();
-                    retryMillis = ROUND_MILLIS;
+                    backoff.reset();
                 } catch (BackupFailed | ChangesMissed | WholeState.Failed expected) {
                     problem(String.valueOf(expected.getMessage()), null);
                 } catch (IOException | RuntimeException again) {
                     problem(explanation.apply(again), again);
                 }
                 reset();
-                closing.await(retryMillis, TimeUnit.MILLISECONDS);
-                retryMillis = Math.min(RETRY_MILLIS_MAX, 2 * retryMillis);
+                closing.await(backoff.nextNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -243,7 +243,7 @@ final class ChangeArchive implements AutoCloseable {
     private void write() throws IOException, InterruptedException {
         if (id.isEmpty()) {
             BackupDirectory.requireTarget(backups, node.view().cluster());
-            ChangeFollower follower = new ChangeFollower(new ClusterExport(node), BYTES_MAX);
+            ChangeFollower follower = new ChangeFollower(new ArchiveClient(node), BYTES_MAX);
             try (ChangeWriter out = new ChangeWriter(backups, creates())) {
                 follow(follower, out, _ -> {});
             } finally {
@@ -309,7 +309,7 @@ final class ChangeArchive implements AutoCloseable {
             }
             follow(
                     new ReplicaFollower(
-                            new ClusterExport(node),
+                            new ArchiveClient(node),
                             node.view().self(),
                             new ReplicaFollower.Bounds(BYTES_MAX, REPLICA_WAIT),
                             lineage,
@@ -440,7 +440,7 @@ final class ChangeArchive implements AutoCloseable {
     private synchronized void written(ChangeWriter out, long untilMicros) {
         position = out.position();
         bytes = out.bytes();
-        retryMillis = ROUND_MILLIS;
+        backoff.reset();
         creates = false;
         if (latest != null) {
             restorable = Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);

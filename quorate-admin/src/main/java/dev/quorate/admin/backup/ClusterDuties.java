@@ -2,7 +2,7 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,7 +143,7 @@ final class ClusterDuties implements AutoCloseable {
             Files.deleteIfExists(ownArchive);
             endArchive();
             if (isShared) {
-                new ClusterExport(node).endRecordings();
+                new ArchiveClient(node).endRecordings();
             }
         }
     }
@@ -204,7 +204,7 @@ final class ClusterDuties implements AutoCloseable {
                             ? null
                             : follow(Path.of(lines.getFirst()), id, /* creates= */ false);
             if (hasStopped) {
-                new ClusterExport(node).endRecordings(); // its last round may have begun them again
+                new ArchiveClient(node).endRecordings(); // its last round may have begun them again
             }
         }
     }

@@ -19,8 +19,8 @@ import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ChangesMissed;
-import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -83,7 +83,7 @@ class ChangeArchiveTest {
             }
             node.settings().set("redis.user.app", "third");
             // as if all replicas had restarted
-            new ClusterExport(node).endRecordings();
+            new ArchiveClient(node).endRecordings();
             gap = set(node, OTHER, "unrecorded");
             try (BackupJobs jobs = new BackupJobs(node, _ -> null, home)) {
                 awaitRestorable(jobs, Instant.now());
@@ -261,7 +261,7 @@ class ChangeArchiveTest {
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
             ReplicaFollower follower =
                     new ReplicaFollower(
-                            new ClusterExport(node),
+                            new ArchiveClient(node),
                             node.view().self(),
                             new ReplicaFollower.Bounds(100_000, Duration.ZERO),
                             ArchiveSettings.lineage(node.wholeState().view()),

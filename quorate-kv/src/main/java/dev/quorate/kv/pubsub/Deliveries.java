@@ -8,6 +8,7 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.node.Cluster;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
@@ -108,16 +109,15 @@ public final class Deliveries {
 
     private void run() {
         List<Waiter> waiting = new ArrayList<>();
-        long pauseNanos = PAUSE_NANOS_MIN;
+        Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         while (takeArrived(waiting)) {
             int before = waiting.size();
             round(waiting);
-            pauseNanos =
-                    waiting.size() < before
-                            ? PAUSE_NANOS_MIN
-                            : Math.min(PAUSE_NANOS_MAX, 2 * pauseNanos);
+            if (waiting.size() < before) {
+                backoff.reset();
+            }
             if (!waiting.isEmpty()) {
-                cluster.scheduler().sleep(pauseNanos);
+                cluster.scheduler().sleep(backoff.nextNanos(cluster.scheduler().nanos()));
             }
         }
     }

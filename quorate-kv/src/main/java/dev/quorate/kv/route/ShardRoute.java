@@ -120,7 +120,7 @@ public final class ShardRoute {
         return !redirects && cluster.version() >= ClusterVersion.V4;
     }
 
-    /// Whether [#transact] is available.
+    /// Whether requests may be transactions.
     public boolean hasTransactions() {
         return transactions != null;
     }
@@ -169,49 +169,81 @@ public final class ShardRoute {
     /// Executes a command of any size on the leaders. The future never fails.
     public CompletableFuture<Reply> execute(Plan.OnShard plan) {
         Reply full = growthRefusal(plan);
-        if (full != null) {
-            return CompletableFuture.completedFuture(full);
-        }
-        return orLarge(
-                switch (plan) {
-                    case Plan.Write(int slot, KvWrite write) ->
-                            write(slot, write, ReplyLimit.NONE, _ -> {}, () -> {});
-                    case Plan.Read(int slot, KvQuery query) ->
-                            readSmall(
-                                    slot,
-                                    query,
-                                    /* allowReplica= */ false,
-                                    ReplyLimit.NONE,
-                                    deadline);
-                    case Plan.Across(SlotRequest request) ->
-                            transact(List.of(request), deadline, List::getFirst, () -> {});
-                },
-                plan,
-                /* allowReplica= */ false);
+        return full == null
+                ? execute(plan, /* allowReplica= */ false)
+                : CompletableFuture.completedFuture(full);
     }
 
-    private CompletableFuture<Reply> orLarge(
-            CompletableFuture<Reply> small, Plan.OnShard plan, boolean allowReplica) {
+    private CompletableFuture<Reply> execute(Plan.OnShard plan, boolean allowReplica) {
+        CompletableFuture<Reply> small =
+                send(formOf(plan, allowReplica, ReplyLimit.NONE, deadline), _ -> {}, () -> {});
         return GivingUp.on(
                 small,
                 small.thenCompose(reply ->
                         reply instanceof Reply.TooLarge && hasLargeRequests()
-                                ? executeLarge(plan, allowReplica, () -> {})
+                                ? send(RequestForm.large(plan, allowReplica), _ -> {}, () -> {})
                                 : small));
     }
 
-    /// Executes a command that is not small, or whose reply is not, if [#hasLargeRequests]. The
-    /// future never fails.
-    ///
-    /// @param published as in [#transact]
-    public CompletableFuture<Reply> executeLarge(
-            Plan.OnShard plan, boolean allowReplica, Runnable published) {
-        if (plan instanceof Plan.Read(int slot, KvQuery query)) {
-            Bytes encoded = QueryCodec.encode(query);
-            if (encoded.length() <= Limits.COMMAND_BYTES_MAX) {
-                return read(slot, encoded, allowReplica, longerThan(deadline));
-            }
+    /// The form of a small command that is sent alone.
+    public RequestForm formOf(
+            Plan.OnShard plan, boolean allowReplica, ReplyLimit limit, Duration time) {
+        return switch (plan) {
+            case Plan.Write(int slot, KvWrite write) ->
+                    inSessionIfForwarded(new RequestForm.Entry(slot, write, limit));
+            case Plan.Read read -> new RequestForm.Query(read, allowReplica, limit, time);
+            case Plan.Across(SlotRequest request) ->
+                    new RequestForm.SharedTransaction(List.of(request.within(limit)), time);
+        };
+    }
+
+    /// Makes a session write of a write to one vShard that another node leads. The leader's own
+    /// node needs no session: it finds the outcome of its writes in the log.
+    public RequestForm.Write inSessionIfForwarded(RequestForm.InOneLog form) {
+        if (!spansSlots()) {
+            return form;
         }
+        VShardId vshard = KeySlot.vshardOfSlot(form.slot());
+        ClusterView view = cluster.view();
+        ClusterView.Group group = view.groupOf(vshard);
+        return group != null
+                        && !view.self().equals(group.leader())
+                        && ShardRows.of(form.write()).equals(List.of(vshard))
+                ? new RequestForm.SessionWrite(form)
+                : form;
+    }
+
+    /// Sends a request once. The future never fails.
+    ///
+    /// @param times receives where the time of an entry went, if that was more than a millisecond
+    /// @param published runs before the reply if the request has published a message, from cluster
+    ///   version 4 on
+    public CompletableFuture<Reply> send(
+            RequestForm form, Consumer<WriteTimes> times, Runnable published) {
+        return switch (form) {
+            case RequestForm.InOneLog entry ->
+                    withScripts(
+                            entry,
+                            write ->
+                                    submit(entry, write, /* inSession= */ false, times, published));
+            case RequestForm.SessionWrite(var entry) ->
+                    withScripts(
+                            entry,
+                            write -> submit(entry, write, /* inSession= */ true, times, published));
+            case RequestForm.SharedTransaction shared ->
+                    transact(shared.requests(), shared.time(), published);
+            case RequestForm.LargeTransaction(Plan.OnShard plan) -> transactLarge(plan, published);
+            case RequestForm.Query query -> readSmall(query);
+            case RequestForm.LargeQuery(Plan.Read plan, boolean allowReplica) -> {
+                Bytes encoded = QueryCodec.encode(plan.query());
+                yield encoded.length() <= Limits.COMMAND_BYTES_MAX
+                        ? read(plan.slot(), encoded, allowReplica, longerThan(deadline))
+                        : transactLarge(plan, published);
+            }
+        };
+    }
+
+    private CompletableFuture<Reply> transactLarge(Plan.OnShard plan, Runnable published) {
         boolean isAnywhere = plan instanceof Plan.Write(_, KvWrite write) && isMessage(write);
         Reply redirection = isAnywhere ? null : redirection(plan.slot());
         if (redirection != null) {
@@ -227,31 +259,23 @@ public final class ShardRoute {
                         : SlotRequest.of(plan.slot(), plan.step());
         return replyOf(
                 List.of(request),
-                Objects.requireNonNull(transactions).runLarge(request, published),
-                List::getFirst);
+                Objects.requireNonNull(transactions).runLarge(request, published));
     }
 
-    /// Executes requests as one transaction. The future never fails.
-    ///
-    /// @param join makes the result from the replies of [KeyTransactions#run]
-    /// @param published see there
-    public CompletableFuture<Reply> transact(
-            List<SlotRequest> requests,
-            Duration time,
-            Function<List<Reply>, Reply> join,
-            Runnable published) {
+    private CompletableFuture<Reply> transact(
+            List<SlotRequest> requests, Duration time, Runnable published) {
         if (transactions == null) {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(
                             "CROSSSLOT keys in several slots need a server that runs in a node"));
         }
-        return replyOf(requests, transactions.run(requests, time, published), join);
+        return replyOf(requests, transactions.run(requests, time, published));
     }
 
     private CompletableFuture<Reply> replyOf(
-            List<SlotRequest> requests,
-            CompletableFuture<List<Reply>> run,
-            Function<List<Reply>, Reply> join) {
+            List<SlotRequest> requests, CompletableFuture<List<Reply>> run) {
+        Function<List<Reply>, Reply> join =
+                requests.size() == 1 ? List::getFirst : Reply.Sequence::new;
         return GivingUp.on(
                 run,
                 run.handle((replies, failure) ->
@@ -280,38 +304,28 @@ public final class ShardRoute {
         return execute(new Plan.Write(slot, write));
     }
 
-    /// Sends a write to the group of its slot. The reply may be [Reply.TooLarge].
-    ///
-    /// @param times receives where the time went, if that was more than a millisecond
-    /// @param published runs before the reply if the entry has published, from cluster version 4 on
-    public CompletableFuture<Reply> write(
-            int slot,
-            KvWrite write,
-            ReplyLimit limit,
-            Consumer<WriteTimes> times,
-            Runnable published) {
+    /// Sends scripts by their digests first, and again with their texts if the group lacks one.
+    private static CompletableFuture<Reply> withScripts(
+            RequestForm.InOneLog entry, Function<KvWrite, CompletableFuture<Reply>> submit) {
+        KvWrite write = entry.write();
         if (!NamedScripts.hasTexts(write)) {
-            return submit(slot, write, limit, times, published);
+            return submit.apply(write);
         }
-        return submit(slot, NamedScripts.withoutTexts(write), limit, times, published)
+        return submit.apply(NamedScripts.withoutTexts(write))
                 .thenCompose(reply ->
                         reply.equals(NamedScripts.MISSING)
-                                ? submit(
-                                        slot,
-                                        NamedScripts.withTextsOnce(write),
-                                        limit,
-                                        times,
-                                        published)
+                                ? submit.apply(NamedScripts.withTextsOnce(write))
                                 : CompletableFuture.completedFuture(reply));
     }
 
     private CompletableFuture<Reply> submit(
-            int slot,
+            RequestForm.InOneLog entry,
             KvWrite write,
-            ReplyLimit limit,
+            boolean inSession,
             Consumer<WriteTimes> times,
             Runnable published) {
-        Bytes command = WriteCodec.encode(write, cluster.version(), limit);
+        int slot = entry.slot();
+        Bytes command = WriteCodec.encode(write, cluster.version(), entry.limit());
         if (command.length() > Limits.COMMAND_BYTES_MAX) {
             return CompletableFuture.completedFuture(tooLarge(command));
         }
@@ -325,9 +339,7 @@ public final class ShardRoute {
         Reach reach = isAnywhere ? Reach.FORWARD : reach(view, vshard);
         Supplier<CompletableFuture<Outcome>> ordinary =
                 () -> shards.submit(vshard, command, deadline, reach, times);
-        return (isRepeatable(write, vshard, view)
-                        ? forwarded.submit(vshard, command, ordinary)
-                        : ordinary.get())
+        return (inSession ? forwarded.submit(vshard, command, ordinary) : ordinary.get())
                 .handle((outcome, failure) -> {
                     if (outcome instanceof Outcome.Applied applied
                             && ReplyCodec.hasPublished(applied.result())) {
@@ -343,16 +355,6 @@ public final class ShardRoute {
         return hasLargeRequests()
                 ? new Reply.TooLarge(request.length())
                 : new Reply.Failure("ERR command exceeds " + Limits.COMMAND_BYTES_MAX + " bytes");
-    }
-
-    /// Whether a write is sent as a session write, whose result stays with one vShard. A leader
-    /// needs none: it finds the outcome of its own writes in the log.
-    private boolean isRepeatable(KvWrite write, VShardId vshard, ClusterView view) {
-        ClusterView.Group group = view.groupOf(vshard);
-        return spansSlots()
-                && group != null
-                && !view.self().equals(group.leader())
-                && ShardRows.of(write).equals(List.of(vshard));
     }
 
     /// Whether a write is `PUBLISH`, which clients send to any node, or a batch of them.
@@ -371,22 +373,18 @@ public final class ShardRoute {
     ///
     /// @param allowReplica whether a replica on this node may answer if it is not the leader
     public CompletableFuture<Reply> read(int slot, KvQuery query, boolean allowReplica) {
-        return orLarge(
-                readSmall(slot, query, allowReplica, ReplyLimit.NONE, deadline),
-                new Plan.Read(slot, query),
-                allowReplica);
+        return execute(new Plan.Read(slot, query), allowReplica);
     }
 
-    /// Like [#read(int, KvQuery, boolean)], but the reply may be [Reply.TooLarge].
-    public CompletableFuture<Reply> readSmall(
-            int slot, KvQuery query, boolean allowReplica, ReplyLimit limit, Duration time) {
+    private CompletableFuture<Reply> readSmall(RequestForm.Query form) {
+        KvQuery query = form.plan().query();
         Bytes encoded =
                 hasLargeRequests()
-                        ? QueryCodec.encodeSmall(query, limit)
+                        ? QueryCodec.encodeSmall(query, form.limit())
                         : QueryCodec.encode(query);
         return encoded.length() > Limits.COMMAND_BYTES_MAX
                 ? CompletableFuture.completedFuture(tooLarge(encoded))
-                : read(slot, encoded, allowReplica, time);
+                : read(form.plan().slot(), encoded, form.allowReplica(), form.time());
     }
 
     /// The core sends a read to the next leader when it is elected, so `time` only covers lost

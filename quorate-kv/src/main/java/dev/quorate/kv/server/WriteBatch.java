@@ -4,7 +4,6 @@ import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.NamedScripts;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.request.CommandFlag;
@@ -15,7 +14,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -97,18 +95,5 @@ final class WriteBatch {
                 : new KvWrite.Transaction(
                         List.of(),
                         all.stream().<KvWrite.Step>map(KvWrite.Step.Change::new).toList());
-    }
-
-    /// The replies to the first writes, from that to the entry. The remaining writes were not
-    /// executed.
-    List<Reply> replies(Reply whole) {
-        if (!(whole instanceof Reply.Sequence(List<Reply> items))) {
-            return Collections.nCopies(writes.size(), whole);
-        }
-        return version < ClusterVersion.V4
-                ? items
-                : items.stream()
-                        .map(item -> ShardRoute.decode(((Reply.Bulk) item).value()))
-                        .toList();
     }
 }

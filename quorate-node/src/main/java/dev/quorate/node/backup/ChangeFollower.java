@@ -2,7 +2,6 @@ package dev.quorate.node.backup;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ArchiveSettings;
-import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
@@ -26,7 +25,7 @@ public final class ChangeFollower implements ChangeSource {
     private static final int CHANGE_BYTES = 128;
 
     private final WholeState state;
-    private final ClusterExport groups;
+    private final ArchiveClient groups;
     private final long number;
     private final long bytesMax;
     private final String lineage;
@@ -50,7 +49,7 @@ public final class ChangeFollower implements ChangeSource {
     ///
     /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
     /// @throws WholeState.Failed if a group does not reply
-    public ChangeFollower(ClusterExport groups, long bytesMax) {
+    public ChangeFollower(ArchiveClient groups, long bytesMax) {
         this.groups = groups;
         this.bytesMax = bytesMax;
         state = groups.state();
@@ -58,7 +57,7 @@ public final class ChangeFollower implements ChangeSource {
         MetadataView view = state.confirmed();
         lineage = ArchiveSettings.lineage(view);
         startMicros =
-                record(all(view)).values().stream()
+                record(ReplicaFollower.dataGroups(view)).values().stream()
                         .mapToLong(ExportRequest.Changes::appliedMicros)
                         .max()
                         .orElseThrow(() ->
@@ -66,18 +65,11 @@ public final class ChangeFollower implements ChangeSource {
                                         "the groups of the cluster are not known yet: wait"));
     }
 
-    private static List<GroupId> all(MetadataView view) {
-        return view.routing().groups().stream()
-                .map(GroupInfo::id)
-                .filter(id -> !id.equals(GroupId.METADATA))
-                .toList();
-    }
-
     private Map<GroupId, ExportRequest.Changes> record(List<GroupId> added) {
         Map<GroupId, ExportRequest> requests = new TreeMap<>();
         added.forEach(
                 group -> requests.put(group, new ExportRequest.RecordChanges(number, bytesMax)));
-        Map<GroupId, ExportRequest.Changes> begun = groups.changes(requests);
+        Map<GroupId, ExportRequest.Changes> begun = changes(requests);
         added.forEach(group -> next.put(group, 0L));
         return begun;
     }
@@ -116,16 +108,19 @@ public final class ChangeFollower implements ChangeSource {
     private void readAll() {
         Map<GroupId, ExportRequest> requests = new TreeMap<>();
         next.forEach((group, from) -> requests.put(group, read(from)));
-        for (var first : groups.changes(requests).entrySet()) {
+        for (var first : changes(requests).entrySet()) {
             GroupId group = first.getKey();
             long end = first.getValue().end();
 
             add(group, first.getValue());
             while (next.getOrDefault(group, end) < end) {
-                groups.changes(Map.of(group, read(next.getOrDefault(group, end))))
-                        .forEach(this::add);
+                changes(Map.of(group, read(next.getOrDefault(group, end)))).forEach(this::add);
             }
         }
+    }
+
+    private Map<GroupId, ExportRequest.Changes> changes(Map<GroupId, ExportRequest> requests) {
+        return groups.calls().ask(requests, ExportRequest.Changes::decode);
     }
 
     private ExportRequest read(long from) {
@@ -137,7 +132,7 @@ public final class ChangeFollower implements ChangeSource {
         if (!ArchiveSettings.lineage(view).equals(lineage)) {
             throw new ChangesMissed("a backup was restored");
         }
-        List<GroupId> present = all(view);
+        List<GroupId> present = ReplicaFollower.dataGroups(view);
         for (GroupId followed : next.keySet()) {
             if (!present.contains(followed)) {
                 throw new ChangesMissed(followed + " was merged");
@@ -172,6 +167,6 @@ public final class ChangeFollower implements ChangeSource {
 
     @Override
     public void end() {
-        groups.end(number, List.copyOf(next.keySet()));
+        groups.calls().end(number, List.copyOf(next.keySet()));
     }
 }

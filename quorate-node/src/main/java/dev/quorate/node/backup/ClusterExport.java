@@ -2,7 +2,6 @@ package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.core.NodeInput.Reach;
@@ -14,22 +13,18 @@ import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
-import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,12 +35,11 @@ import org.jspecify.annotations.Nullable;
 /// other nodes for the groups that it does not have. Methods block. Thread-safe.
 public final class ClusterExport {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
-    private static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
-    private static final Duration REQUEST = Duration.ofSeconds(10);
 
     private final WholeState state;
     private final Function<GroupId, ReplicatedGroup> groups;
     private final Scheduler scheduler;
+    private final ExportCalls calls;
     private volatile @Nullable List<String> formats;
 
     /// Creates an export through one node.
@@ -54,6 +48,7 @@ public final class ClusterExport {
         this.state = state;
         this.groups = groups;
         this.scheduler = scheduler;
+        calls = new ExportCalls(state, groups, scheduler, this::isStore);
     }
 
     /// Creates an export through a running node.
@@ -77,10 +72,6 @@ public final class ClusterExport {
                             + " or a ShardedStateMachine that is movable");
         }
         return known;
-    }
-
-    long newNumber() {
-        return scheduler.randomId();
     }
 
     WholeState state() {
@@ -146,7 +137,7 @@ public final class ClusterExport {
             owners = List.copyOf(groupOfVShard);
             Map<GroupId, ExportRequest> requests = new TreeMap<>();
             owners.forEach(group -> requests.put(group, new ExportRequest.Open(number)));
-            opened = List.copyOf(ask(requests, ExportRequest.Opened::decode).values());
+            opened = List.copyOf(calls.ask(requests, ExportRequest.Opened::decode).values());
             return this;
         }
 
@@ -221,7 +212,9 @@ public final class ClusterExport {
                 @Override
                 public Bytes next() {
                     ExportRequest.Page page =
-                            read(group, new ExportRequest.Read(number, vshard, from, pieceBytes));
+                            calls.read(
+                                    group,
+                                    new ExportRequest.Read(number, vshard, from, pieceBytes));
                     from = page.next();
                     hasNext = !from.isEmpty();
                     seen.accept(page);
@@ -232,7 +225,7 @@ public final class ClusterExport {
 
         @Override
         public void close() {
-            end(number, owners);
+            calls.end(number, owners);
         }
     }
 
@@ -264,135 +257,6 @@ public final class ClusterExport {
                                         isStore() ? keys + " keys" : "data",
                                         isStore() ? " with FLUSHALL" : ""));
             }
-        }
-    }
-
-    /// Begins to record changes, or reads them.
-    ///
-    /// @param requests one for each group
-    public Map<GroupId, ExportRequest.Changes> changes(Map<GroupId, ExportRequest> requests) {
-        return ask(requests, ExportRequest.Changes::decode);
-    }
-
-    /// Sends a command of the archive to groups.
-    ///
-    /// @return the log time that it has in each group that has applied it
-    Map<GroupId, Long> tick(Collection<GroupId> some, ArchiveTick tick) {
-        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
-        some.forEach(group ->
-                sent.put(
-                        group,
-                        groups.apply(group).submit(tick.encode(), ARCHIVE_REQUEST, Reach.FORWARD)));
-        Map<GroupId, Long> times = new TreeMap<>();
-        sent.forEach((group, reply) -> {
-            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
-                times.put(group, applied.stampMicros());
-            }
-        });
-        return times;
-    }
-
-    /// Ends the recordings of all replicas, as far as their groups accept writes.
-    public void endRecordings() {
-        var _ = tick(ReplicaFollower.dataGroups(state.view()), ArchiveTick.END);
-    }
-
-    /// Asks one replica of each of some groups.
-    ///
-    /// @param self this node, whose replicas first catch up with their leaders
-    /// @return the replies that have arrived
-    Map<GroupId, RecordedQuery.Page> recorded(Map<GroupId, RecordedQuery> queries, NodeId self) {
-        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
-        queries.forEach((group, query) -> {
-            boolean isOwn = query.replica().equals(self);
-            sent.put(
-                    group,
-                    groups.apply(group)
-                            .askInternal(
-                                    query,
-                                    isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
-                                    ARCHIVE_REQUEST,
-                                    isOwn ? Reach.HERE : Reach.FORWARD));
-        });
-        Map<GroupId, RecordedQuery.Page> pages = new TreeMap<>();
-        sent.forEach((group, reply) -> {
-            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
-                pages.put(group, RecordedQuery.Page.decode(applied.result()));
-            }
-        });
-        return pages;
-    }
-
-    long nanos() {
-        return scheduler.nanos();
-    }
-
-    /// Releases what these groups keep under a number: a state or recorded changes.
-    public void end(long number, List<GroupId> keepers) {
-        keepers.stream()
-                .distinct()
-                .map(group -> send(group, new ExportRequest.End(number), ReadLevel.LOCAL))
-                .toList()
-                .forEach(scheduler::join);
-    }
-
-    private ExportRequest.Page read(GroupId group, ExportRequest.Read request) {
-        ExportRequest.Page page =
-                decoded(group, send(group, request, ReadLevel.LOCAL), ExportRequest.Page::decode);
-        if (!page.isKnown()) {
-            throw new WholeState.Failed(
-                    group
-                            + " does not have the state of that moment any more, since a node has"
-                            + " restarted or another one leads it: take the backup again");
-        }
-        return page;
-    }
-
-    private <T> Map<GroupId, T> ask(
-            Map<GroupId, ExportRequest> requests, Function<Bytes, T> decoder) {
-        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
-        requests.forEach(
-                (group, request) -> sent.put(group, send(group, request, ReadLevel.LINEARIZABLE)));
-        Map<GroupId, T> replies = new TreeMap<>();
-        sent.forEach((group, reply) -> replies.put(group, decoded(group, reply, decoder)));
-        return replies;
-    }
-
-    private CompletableFuture<Outcome> send(GroupId group, ExportRequest request, ReadLevel level) {
-        return groups.apply(group)
-                .askInternal(
-                        isStore()
-                                ? new GroupQuery.Application(request.encode())
-                                : new GroupQuery.Export(request),
-                        level,
-                        REQUEST,
-                        Reach.HERE);
-    }
-
-    private <T> T decoded(
-            GroupId group, CompletableFuture<Outcome> reply, Function<Bytes, T> decoder) {
-        Bytes result =
-                switch (scheduler.join(reply)) {
-                    case Outcome.Applied applied -> applied.result();
-                    case Outcome.Rejected refused
-                            when refused.code() == Outcome.Code.QUERY_FAILED ->
-                            throw new BackupFailed(
-                                    refused.sentence()
-                                            + (state.view().version() < ClusterVersion.V4
-                                                    ? ". Backups of applications need cluster"
-                                                            + " version 4: see `quorate upgrade`"
-                                                    : ""));
-                    case Outcome.Rejected refused ->
-                            throw new WholeState.Failed(
-                                    group + " did not answer: " + refused.sentence());
-                    case Outcome.Unknown(String sentence) ->
-                            throw new WholeState.Failed(group + " did not answer: " + sentence);
-                };
-        try {
-            return decoder.apply(result);
-        } catch (IllegalArgumentException _) {
-            throw new WholeState.Failed(
-                    group + " cannot be backed up: a node runs an older build, or another program");
         }
     }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// Reads changes from the recordings that all replicas keep from cluster version 4 on. Its only
 /// position is a log time, so any node can continue where another has stopped.
 public final class ReplicaFollower implements ChangeSource {
-    private final ClusterExport groups;
+    private final ArchiveClient groups;
     private final WholeState state;
     private final NodeId self;
     private final Bounds bounds;
@@ -55,7 +55,7 @@ public final class ReplicaFollower implements ChangeSource {
     /// @param lineage of the data whose changes are wanted: see [ArchiveSettings#lineage]
     /// @param afterMicros up to which changes are archived; 0 to begin at the present
     public ReplicaFollower(
-            ClusterExport groups, NodeId self, Bounds bounds, String lineage, long afterMicros) {
+            ArchiveClient groups, NodeId self, Bounds bounds, String lineage, long afterMicros) {
         this.groups = groups;
         this.self = self;
         this.bounds = bounds;

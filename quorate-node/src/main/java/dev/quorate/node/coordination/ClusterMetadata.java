@@ -10,6 +10,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// and the catalog. Thread-safe.
 public final class ClusterMetadata {
     private static final Duration REPLY = Duration.ofSeconds(2);
-    private static final long POLL_MILLIS_MAX = 200;
+    private static final long POLL_NANOS_MAX = 200_000_000;
 
     private final Appliers appliers;
     private final @Nullable Queries queries;
@@ -93,14 +94,13 @@ public final class ClusterMetadata {
     /// @return false if the limit has passed; [#nodesBehind] names the cause
     public boolean awaitAppliedOnAllNodes(long index, Duration limit) throws InterruptedException {
         long untilNanos = System.nanoTime() + Coordinator.nanos(limit);
+        Backoff backoff = new Backoff(1_000_000, POLL_NANOS_MAX);
         // after the local wait, the view has all nodes that have joined before the index
-        for (long millis = 1;
-                appliers.awaitApplied(index, untilNanos);
-                millis = Math.min(2 * millis, POLL_MILLIS_MAX)) {
+        while (appliers.awaitApplied(index, untilNanos)) {
             if (nodesBehind(index).isEmpty()) {
                 return true;
             }
-            LockSupport.parkNanos(Duration.ofMillis(millis).toNanos());
+            LockSupport.parkNanos(backoff.nextNanos(System.nanoTime()));
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }

@@ -14,6 +14,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.NodeIdentity;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -57,7 +58,7 @@ final class CertificateRenewer implements AutoCloseable {
     private volatile String trouble = "";
     private volatile String missingIssuer = "";
     private long issuerMissingSinceNanos = System.nanoTime();
-    private long retryNanos = RETRY_NANOS_MIN;
+    private final Backoff backoff = new Backoff(RETRY_NANOS_MIN, RETRY_NANOS_MAX);
     private long quietUntilNanos = System.nanoTime();
     private long fetchAfterNanos = quietUntilNanos;
 
@@ -163,7 +164,7 @@ final class CertificateRenewer implements AutoCloseable {
                 }
             }
             trouble = "";
-            retryNanos = RETRY_NANOS_MIN;
+            backoff.reset();
         } catch (IOException | RuntimeException e) {
             if (asked != null) {
                 asked.completeExceptionally(e);
@@ -182,8 +183,7 @@ final class CertificateRenewer implements AutoCloseable {
             LOG.debug("Cause:", failure);
         }
         trouble = sentence;
-        quietUntilNanos = System.nanoTime() + retryNanos;
-        retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+        quietUntilNanos = System.nanoTime() + backoff.nextNanos(System.nanoTime());
     }
 
     private NodeIdentity used() {

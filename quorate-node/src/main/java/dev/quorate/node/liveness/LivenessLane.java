@@ -1,7 +1,7 @@
 package dev.quorate.node.liveness;
 
 import dev.quorate.node.supervision.SupervisedThread;
-import dev.quorate.node.supervision.SupervisedThread.Backoff;
+import dev.quorate.node.supervision.SupervisedThread.RestartPolicy;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Liveness;
 import dev.quorate.swim.MemberStatus;
@@ -84,7 +84,7 @@ public final class LivenessLane implements AutoCloseable {
         this.config = config;
         swim = newSwim();
         view = swim.view();
-        thread = new SupervisedThread("quorate-liveness", Backoff.DEFAULT, this::detect);
+        thread = new SupervisedThread("quorate-liveness", RestartPolicy.DEFAULT, this::detect);
     }
 
     /// Creates a lane that is not running; [#start] gives it a way to send datagrams.

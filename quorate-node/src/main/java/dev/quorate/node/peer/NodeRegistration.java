@@ -11,7 +11,7 @@ import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.LaneQueue;
 import dev.quorate.node.supervision.SupervisedThread;
-import dev.quorate.node.supervision.SupervisedThread.Backoff;
+import dev.quorate.node.supervision.SupervisedThread.RestartPolicy;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -45,7 +45,7 @@ public final class NodeRegistration {
         this.bootEpoch = bootEpoch;
         this.config = config;
         this.groupZero = groupZero;
-        thread = new SupervisedThread("quorate-registration", Backoff.DEFAULT, this::run);
+        thread = new SupervisedThread("quorate-registration", RestartPolicy.DEFAULT, this::run);
     }
 
     /// Starts the thread, which registers only once `isAnnounced` holds.

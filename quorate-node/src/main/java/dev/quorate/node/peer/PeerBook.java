@@ -8,7 +8,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.LaneQueue;
 import dev.quorate.node.supervision.SupervisedThread;
-import dev.quorate.node.supervision.SupervisedThread.Backoff;
+import dev.quorate.node.supervision.SupervisedThread.RestartPolicy;
 import dev.quorate.transport.Links;
 import dev.quorate.transport.Pins;
 import dev.quorate.types.Bytes;
@@ -65,7 +65,7 @@ public final class PeerBook implements Pins {
         this.catalog = catalog;
         this.directory = directory;
         pins = pins(catalog.peers());
-        thread = new SupervisedThread("quorate-peers", Backoff.DEFAULT, this::run);
+        thread = new SupervisedThread("quorate-peers", RestartPolicy.DEFAULT, this::run);
     }
 
     /// Starts to update the peers of these links.

@@ -1,5 +1,6 @@
 package dev.quorate.node.snapshot;
 
+import dev.quorate.types.Backoff;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeEffect.FetchSnapshot;
 import dev.quorate.storage.snapshot.IncomingSnapshot;
@@ -107,6 +108,7 @@ final class SnapshotFetch {
     /// @return why it failed; empty if the snapshot is complete
     private String fetch() {
         String why = "the fetch was cancelled";
+        Backoff backoff = new Backoff(PAUSE_NANOS, PAUSE_NANOS << ATTEMPTS_MAX);
         for (int attempt = 0; attempt < ATTEMPTS_MAX && !cancelled.isDone(); attempt++) {
             long beganNanos = System.nanoTime();
             long before = receivedBytes;
@@ -135,7 +137,7 @@ final class SnapshotFetch {
             if (isSilent) {
                 return why; // the cause is reported now, and the leader offers the snapshot again
             }
-            pause(attempt);
+            pause(backoff.nextNanos(beganNanos));
         }
         return why;
     }
@@ -149,11 +151,11 @@ final class SnapshotFetch {
         }
     }
 
-    private void pause(int attempt) {
+    private void pause(long nanos) {
         Thread self = Thread.currentThread();
         var _ = cancelled.whenComplete((_, _) -> LockSupport.unpark(self));
         if (!cancelled.isDone()) {
-            LockSupport.parkNanos(this, PAUSE_NANOS << attempt);
+            LockSupport.parkNanos(this, nanos);
         }
     }
 

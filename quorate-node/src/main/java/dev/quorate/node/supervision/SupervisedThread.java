@@ -1,5 +1,6 @@
 package dev.quorate.node.supervision;
 
+import dev.quorate.types.Backoff;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ public final class SupervisedThread {
 
     private final Work work;
     private final Backoff backoff;
+    private final Duration steady;
     private final Thread thread;
     private volatile boolean stopping;
     private volatile String trouble = "";
@@ -34,32 +36,17 @@ public final class SupervisedThread {
     /// @param first the pause before the second restart
     /// @param most the longest pause
     /// @param steady after working for this long, earlier failures no longer count
-    public record Backoff(Duration first, Duration most, Duration steady) {
+    public record RestartPolicy(Duration first, Duration most, Duration steady) {
         /// From 100 ms to 30 s; reset after a minute of work.
-        public static final Backoff DEFAULT =
-                new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30), Duration.ofMinutes(1));
-
-        public Backoff {
-            if (first.isNegative() || first.isZero() || most.compareTo(first) < 0) {
-                throw new IllegalArgumentException("invalid pauses: from " + first + " to " + most);
-            }
-        }
-
-        long nanos(int failures) {
-            int doublings = Math.min(failures - 2, 40);
-            return failures < 2
-                    ? 0
-                    : Math.min(most.toNanos(), saturated(first.toNanos(), doublings));
-        }
-
-        private static long saturated(long nanos, int doublings) {
-            return nanos > Long.MAX_VALUE >> doublings ? Long.MAX_VALUE : nanos << doublings;
-        }
+        public static final RestartPolicy DEFAULT =
+                new RestartPolicy(
+                        Duration.ofMillis(100), Duration.ofSeconds(30), Duration.ofMinutes(1));
     }
 
-    public SupervisedThread(String name, Backoff backoff, Work work) {
+    public SupervisedThread(String name, RestartPolicy policy, Work work) {
         this.work = work;
-        this.backoff = backoff;
+        backoff = new Backoff(policy.first().toNanos(), policy.most().toNanos());
+        steady = policy.steady();
         thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
     }
 
@@ -97,7 +84,7 @@ public final class SupervisedThread {
     }
 
     private void run() {
-        int failures = 0;
+
         int restarted = 0;
         while (!stopping) {
             long begunNanos = System.nanoTime();
@@ -106,10 +93,13 @@ public final class SupervisedThread {
                 work.run();
                 return;
             } catch (Exception | Error failure) {
-                boolean steady = System.nanoTime() - begunNanos - backoff.steady().toNanos() >= 0;
-                failures = steady ? 1 : failures + 1;
+                boolean isFirst =
+                        restarted == 0 || System.nanoTime() - begunNanos >= steady.toNanos();
+                if (isFirst) {
+                    backoff.reset();
+                }
                 trouble = "failed and will be restarted: " + failure;
-                long pauseNanos = backoff.nanos(failures);
+                long pauseNanos = isFirst ? 0 : backoff.nextNanos(begunNanos);
                 LOG.error(
                         "Thread {} has failed; restart in {} ms",
                         thread.getName(),

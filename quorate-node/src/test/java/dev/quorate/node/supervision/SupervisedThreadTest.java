@@ -3,7 +3,7 @@ package dev.quorate.node.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.node.supervision.SupervisedThread.Backoff;
+import dev.quorate.node.supervision.SupervisedThread.RestartPolicy;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class SupervisedThreadTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Backoff SHORT =
-            new Backoff(Duration.ofNanos(1), Duration.ofNanos(8), Duration.ofHours(1));
+    private static final RestartPolicy SHORT =
+            new RestartPolicy(Duration.ofNanos(1), Duration.ofNanos(8), Duration.ofHours(1));
 
     @Test
     void workThatFailsIsBegunAnew() {
@@ -43,7 +43,8 @@ class SupervisedThreadTest {
         SupervisedThread thread =
                 new SupervisedThread(
                         "worker",
-                        new Backoff(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1)),
+                        new RestartPolicy(
+                                Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1)),
                         () -> {
                             throw new IllegalStateException("never");
                         });
@@ -52,17 +53,5 @@ class SupervisedThreadTest {
         await().atMost(PATIENCE).until(() -> thread.restarts() == 1);
         await().atMost(PATIENCE).until(() -> thread.trouble().contains("never"));
         thread.join();
-    }
-
-    @Test
-    void pausesDoubleUpToTheirLimit() {
-        Backoff backoff =
-                new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMinutes(1));
-
-        assertThat(backoff.nanos(1)).isZero();
-        assertThat(backoff.nanos(2)).isEqualTo(100_000_000);
-        assertThat(backoff.nanos(3)).isEqualTo(200_000_000);
-        assertThat(backoff.nanos(6)).isEqualTo(1_000_000_000);
-        assertThat(backoff.nanos(Integer.MAX_VALUE)).isEqualTo(1_000_000_000);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.transport.link;
 
+import dev.quorate.types.Backoff;
 import java.util.random.RandomGenerator;
 
 /// Circuit breaker for dialling a peer: after a few consecutive faults it opens, and then allows
@@ -21,19 +22,17 @@ public final class Breaker {
     /// Consecutive faults that open the breaker.
     public static final int FAULTS_MAX = 3;
 
-    private static final int DOUBLINGS_MAX = 16;
-
-    private final long pauseMinNanos;
-    private final long pauseMaxNanos;
+    private final Backoff afterFaults;
+    private final Backoff afterRefusals;
     private final RandomGenerator random;
     private int faults;
-    private int refusals;
+
     private volatile State state = State.CLOSED;
 
     /// @param pauseMinNanos pause after the first fault; doubles up to `pauseMaxNanos`
     Breaker(long pauseMinNanos, long pauseMaxNanos, RandomGenerator random) {
-        this.pauseMinNanos = pauseMinNanos;
-        this.pauseMaxNanos = pauseMaxNanos;
+        afterFaults = new Backoff(pauseMinNanos, pauseMaxNanos);
+        afterRefusals = new Backoff(pauseMinNanos, pauseMaxNanos);
         this.random = random;
     }
 
@@ -50,15 +49,15 @@ public final class Breaker {
 
     /// The peer was reached.
     void succeeded() {
-        faults = 0;
-        refusals = 0;
+        resetFaults();
         state = State.CLOSED;
     }
 
     /// There are signs that the peer is reachable: it connected to this node, or has a new address.
     void resetFaults() {
         faults = 0;
-        refusals = 0;
+        afterFaults.reset();
+        afterRefusals.reset();
     }
 
     /// A dial failed, or the connection broke.
@@ -67,7 +66,7 @@ public final class Breaker {
     long faulted() {
         faults++;
         state = faults >= FAULTS_MAX ? State.OPEN : State.CLOSED;
-        return pauseNanos(faults);
+        return afterFaults.nextNanos(random.nextLong());
     }
 
     /// One side refused the other. The peer was reached, so this is no fault of the link.
@@ -75,16 +74,8 @@ public final class Breaker {
     /// @return pause before the next attempt, in nanoseconds
     long refused() {
         faults = 0;
-        refusals++;
+        afterFaults.reset();
         state = State.CLOSED;
-        return pauseNanos(refusals);
-    }
-
-    private long pauseNanos(int times) {
-        long pause = pauseMinNanos << Math.min(times - 1, DOUBLINGS_MAX);
-        pause = Math.min(pause, pauseMaxNanos);
-        // half fixed, half random: peers that lost each other at the same moment must not redial in
-        // step
-        return pause / 2 + random.nextLong(pause / 2 + 1);
+        return afterRefusals.nextNanos(random.nextLong());
     }
 }

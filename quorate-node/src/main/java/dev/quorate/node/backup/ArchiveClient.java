@@ -1,0 +1,107 @@
+package dev.quorate.node.backup;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.ArchiveTick;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
+import dev.quorate.read.RecordedQuery;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/// The requests of the archive to the groups of the store: it starts, reads and ends their
+/// recordings of changes. Methods block. Thread-safe.
+public final class ArchiveClient {
+    private static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
+    private final WholeState state;
+    private final Function<GroupId, ReplicatedGroup> groups;
+    private final Scheduler scheduler;
+
+    /// Creates a client on one node.
+    public ArchiveClient(
+            WholeState state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
+        this.state = state;
+        this.groups = groups;
+        this.scheduler = scheduler;
+    }
+
+    /// Creates a client on a running node.
+    public ArchiveClient(Quorate node) {
+        this(node.wholeState(), node::group, node.scheduler());
+    }
+
+    /// Sends a command of the archive to groups.
+    ///
+    /// @return the log time that it has in each group that has applied it
+    Map<GroupId, Long> tick(Collection<GroupId> some, ArchiveTick tick) {
+        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
+        some.forEach(group ->
+                sent.put(
+                        group,
+                        groups.apply(group).submit(tick.encode(), ARCHIVE_REQUEST, Reach.FORWARD)));
+        Map<GroupId, Long> times = new TreeMap<>();
+        sent.forEach((group, reply) -> {
+            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
+                times.put(group, applied.stampMicros());
+            }
+        });
+        return times;
+    }
+
+    /// Ends the recordings of all replicas, as far as their groups accept writes.
+    public void endRecordings() {
+        var _ = tick(ReplicaFollower.dataGroups(state.view()), ArchiveTick.END);
+    }
+
+    /// Asks one replica of each of some groups.
+    ///
+    /// @param self this node, whose replicas first catch up with their leaders
+    /// @return the replies that have arrived
+    Map<GroupId, RecordedQuery.Page> recorded(Map<GroupId, RecordedQuery> queries, NodeId self) {
+        Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
+        queries.forEach((group, query) -> {
+            boolean isOwn = query.replica().equals(self);
+            sent.put(
+                    group,
+                    groups.apply(group)
+                            .askInternal(
+                                    query,
+                                    isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
+                                    ARCHIVE_REQUEST,
+                                    isOwn ? Reach.HERE : Reach.FORWARD));
+        });
+        Map<GroupId, RecordedQuery.Page> pages = new TreeMap<>();
+        sent.forEach((group, reply) -> {
+            if (scheduler.join(reply) instanceof Outcome.Applied applied) {
+                pages.put(group, RecordedQuery.Page.decode(applied.result()));
+            }
+        });
+        return pages;
+    }
+
+    long nanos() {
+        return scheduler.nanos();
+    }
+
+    long newNumber() {
+        return scheduler.randomId();
+    }
+
+    WholeState state() {
+        return state;
+    }
+
+    /// The requests with which one replica records changes before cluster version 4.
+    ExportCalls calls() {
+        return new ExportCalls(state, groups, scheduler, () -> true);
+    }
+}

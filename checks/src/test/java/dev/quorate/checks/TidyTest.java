@@ -70,6 +70,14 @@ class TidyTest {
             Pattern.compile(
                     "(Prefixes|GroupEntry|GroupQuery|SessionCommand|ShardChange|TransactionEntry|ShardRow|LockRows|LoadParts)\\.java");
 
+    /// The simulator's oracles keep their own numbers, so that they notice a feature with a wrong
+    /// one.
+    private static final Pattern MAY_COMPARE_VERSIONS =
+            Pattern.compile("src/test|-sim/|Semantics\\.java");
+
+    private static final Pattern VERSION_COMPARISON =
+            Pattern.compile(" [<>]=? ClusterVersion\\.V\\d");
+
     private static final Pattern TYPE =
             Pattern.compile(
                     "^(?:public |final |abstract |sealed )*(?:class|record|enum|interface) (\\w+)");
@@ -195,6 +203,10 @@ class TidyTest {
                     && !MAY_TEST_PREFIXES.matcher(file.getFileName().toString()).matches()) {
                 violations.add(
                         where + "tests a prefix; switch over GroupEntry or GroupQuery instead");
+            }
+            if (VERSION_COMPARISON.matcher(line).find()
+                    && !MAY_COMPARE_VERSIONS.matcher(relative.toString()).find()) {
+                violations.add(where + "compares cluster versions; ask for a ClusterFeature");
             }
             Matcher type = TYPE.matcher(line);
             if (type.find() && BANNED_NAMES.stream().anyMatch(type.group(1)::endsWith)) {

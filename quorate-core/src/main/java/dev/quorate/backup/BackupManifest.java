@@ -4,7 +4,7 @@ import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public record BackupManifest(
     /// The formats of a cluster, from those of its machines. From version 5 on, the pieces of
     /// tables have declarations, which earlier releases cannot load.
     public static List<String> formatsAt(int clusterVersion, List<String> ofMachines) {
-        return clusterVersion >= ClusterVersion.V5
+        return ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)
                         && ofMachines.stream().anyMatch(one -> one.startsWith(TABLES))
                 ? Stream.concat(ofMachines.stream(), Stream.of("tables of cluster version 5"))
                         .toList()

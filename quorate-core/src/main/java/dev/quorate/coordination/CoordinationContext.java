@@ -9,7 +9,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.RequestId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -151,6 +151,8 @@ final class CoordinationContext {
 
     /// Like [#once], but leaves the entry as it is at cluster version 1, which lacks the wrapper.
     MetadataEntry onceIfSupported(MetadataEntry entry, long untilNanos) {
-        return view.version() < ClusterVersion.V2 ? entry : once(entry, untilNanos);
+        return !ClusterFeature.REQUEST_IDS_IN_METADATA.isIn(view.version())
+                ? entry
+                : once(entry, untilNanos);
     }
 }

@@ -9,7 +9,7 @@ import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +78,7 @@ final class DrainSteps implements PendingCall.Steps {
             return;
         }
         if (proposal.isVisible()) {
-            sharesDrain = context.view.version() < ClusterVersion.V4;
+            sharesDrain = !ClusterFeature.OWNED_DRAINS.isIn(context.view.version());
             found = lasting();
             renew();
         } else {

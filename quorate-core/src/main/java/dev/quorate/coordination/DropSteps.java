@@ -6,7 +6,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.SequenceEntries;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 
 /// Drops a sequence: reads its current state, and removes it on condition that it is unchanged.
 final class DropSteps implements PendingCall.Steps {
@@ -53,7 +53,7 @@ final class DropSteps implements PendingCall.Steps {
 
     private void drop() {
         MetadataEntry entry = SequenceEntries.dropping(context.view, sequence);
-        if (context.view.version() < ClusterVersion.V5) {
+        if (!ClusterFeature.SEQUENCE_QUOTA.isIn(context.view.version())) {
             call.fail(
                     new CallResult.Refused(
                             Outcome.Code.UNSUPPORTED,

@@ -14,7 +14,7 @@ import dev.quorate.transaction.TransactionPort;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transaction.TransactionStatus.Event;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -100,7 +100,7 @@ final class NodeTransactions implements TransactionPort {
             return NO_ROUTING;
         }
         int version = parts.metadata().view().version();
-        return version >= ClusterVersion.V4
+        return ClusterFeature.TRANSACTIONS.isIn(version)
                 ? null
                 : new Outcome.Rejected(
                         Code.UNSUPPORTED,

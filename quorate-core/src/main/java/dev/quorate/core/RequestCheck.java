@@ -13,7 +13,7 @@ import dev.quorate.session.GroupEntry;
 import dev.quorate.session.LoadParts;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
@@ -92,8 +92,8 @@ final class RequestCheck {
             case null -> versionOf.applyAsInt(request.payload());
             case GroupEntry.SessionWrite write -> versionOf.applyAsInt(write.command());
             case GroupEntry.Move(ShardChange change) ->
-                    LoadParts.isPart(change) ? ClusterVersion.V4 : change.since();
-            case GroupEntry.Transaction _ -> ClusterVersion.V4;
+                    LoadParts.isPart(change) ? ClusterFeature.SPLIT_PIECES.since() : change.since();
+            case GroupEntry.Transaction _ -> ClusterFeature.TRANSACTIONS.since();
             case GroupEntry.Check _ -> CheckEntry.VERSION;
             case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;
         };

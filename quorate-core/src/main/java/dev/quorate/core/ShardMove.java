@@ -14,6 +14,7 @@ import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -210,7 +211,7 @@ final class ShardMove {
     }
 
     private ShardChange ofCopy(ShardChange step) {
-        return clusterVersion < ClusterVersion.V4 || pieces < 0
+        return !ClusterFeature.NAMED_COPIES.isIn(clusterVersion) || pieces < 0
                 ? step
                 : new ShardChange.OfCopy(step, attempt, pieces);
     }
@@ -286,7 +287,9 @@ final class ShardMove {
 
     private void failed(long nowNanos) {
         isStalled |= isStepOfTarget();
-        if (stage == Stage.DISCARD && isAborted && clusterVersion >= ClusterVersion.V4) {
+        if (stage == Stage.DISCARD
+                && isAborted
+                && ClusterFeature.ABANDONED_MOVES.isIn(clusterVersion)) {
             stage = Stage.ABANDON;
         }
         reconsider(nowNanos);

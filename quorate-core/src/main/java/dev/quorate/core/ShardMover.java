@@ -12,7 +12,7 @@ import dev.quorate.metadata.VShardMoves;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;
@@ -235,7 +235,7 @@ final class ShardMover {
                                 one.move.attempt(),
                                 number,
                                 pieceBytes(one),
-                                metadata.view().version() >= ClusterVersion.V4,
+                                ClusterFeature.SPLIT_PIECES.isIn(metadata.view().version()),
                                 new ShardedStateMachine.Move(
                                         row.source(),
                                         metadata.view().routing().epochOf(row.vshard()),
@@ -254,7 +254,7 @@ final class ShardMover {
     private int pieceBytes(Running one) {
         // without parts, a large piece that ends with a large value would not fit into an entry
         int wanted =
-                metadata.view().version() < ClusterVersion.V4
+                !ClusterFeature.SPLIT_PIECES.isIn(metadata.view().version())
                         ? PieceSize.BYTES_MIN
                         : one.pieceSize.bytes(running.size());
         return Math.clamp(config.limits().requestBytesMax() / 8, 1, wanted);

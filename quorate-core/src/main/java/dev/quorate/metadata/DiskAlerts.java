@@ -3,7 +3,7 @@ package dev.quorate.metadata;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -52,7 +52,7 @@ public record DiskAlerts(MetadataView view) {
 
     /// Whether every node publishes its alerts.
     public boolean areActive() {
-        return view.version() >= ClusterVersion.V5;
+        return ClusterFeature.RESOURCE_ALERTS.isIn(view.version());
     }
 
     /// Why the data of a group may not grow, as a sentence; null if it may.

@@ -1,6 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ public final class IssuedNumbers {
     ///
     /// @param version the cluster version
     public static long token(long index, int version, Map<String, String> settings) {
-        return index + (version < ClusterVersion.V4 ? 0 : tokenFloor(settings));
+        return index
+                + (!ClusterFeature.APPLICATION_BACKUPS.isIn(version) ? 0 : tokenFloor(settings));
     }
 
     private static long tokenFloor(Map<String, String> settings) {

@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class RegistryTable {
     public boolean isFull(RegistryValue next, int version) {
         Usage more = Usage.of(next).minus(Usage.of(values.get(next.key())));
         boolean isSequence = isSequence(next.key());
-        if (version >= ClusterVersion.V5
+        if (ClusterFeature.SEQUENCE_QUOTA.isIn(version)
                 && isSequence
                 && more.count == 0
                 && next.content().length() <= DIGITS_MAX) {
@@ -117,7 +118,7 @@ public final class RegistryTable {
     }
 
     private Usage usage(boolean isSequence, int version) {
-        if (version < ClusterVersion.V5) {
+        if (!ClusterFeature.SEQUENCE_QUOTA.isIn(version)) {
             return all;
         }
         return isSequence ? sequences : all.minus(sequences);

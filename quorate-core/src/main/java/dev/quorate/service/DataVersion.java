@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 
 /// The version field of requests, saved states, and moved or stored keys: the version of the
@@ -13,10 +14,10 @@ public final class DataVersion {
 
     /// The field for a new command that needs a version of its service.
     public static int of(int serviceVersion, int clusterVersion) {
-        if (clusterVersion >= ClusterVersion.V5) {
+        if (ClusterFeature.STRICT_SERVICE_DATA.isIn(clusterVersion)) {
             return serviceVersion | STRICT;
         }
-        return serviceVersion == 1 && clusterVersion < ClusterVersion.V4
+        return serviceVersion == 1 && !ClusterFeature.SERVICE_VERSIONS.isIn(clusterVersion)
                 ? ServiceRequest.UNVERSIONED
                 : serviceVersion;
     }

@@ -6,7 +6,7 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Collection;
@@ -62,8 +62,11 @@ final class ServiceCopy {
 
     void belongsTo(Move move) {
         isMove = true;
-        changesKind = move.clusterVersion() < ClusterVersion.V5 ? CHANGES : CHANGES_V5;
-        isLegacy = move.clusterVersion() < ClusterVersion.V4;
+        changesKind =
+                !ClusterFeature.STRICT_SERVICE_DATA.isIn(move.clusterVersion())
+                        ? CHANGES
+                        : CHANGES_V5;
+        isLegacy = !ClusterFeature.MOVING_WATCHES.isIn(move.clusterVersion());
         changes = isLegacy ? null : service.exportChanges(vshard, move);
     }
 

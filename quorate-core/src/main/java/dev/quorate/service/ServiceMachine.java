@@ -12,7 +12,7 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
@@ -227,7 +227,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
 
     @Override
     public StateScan scan(int clusterVersion) {
-        return clusterVersion < ClusterVersion.V5
+        return !ClusterFeature.CONTENT_DIGESTS.isIn(clusterVersion)
                 ? scan()
                 : ServiceScan.ofContent(services.values());
     }

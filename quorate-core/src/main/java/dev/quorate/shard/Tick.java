@@ -2,7 +2,7 @@ package dev.quorate.shard;
 
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 
 /// What a tick entry does, as its payload states it.
 public enum Tick {
@@ -31,7 +31,7 @@ public enum Tick {
     /// The tick that a leader proposes after this one. The kinds alternate, so that neither
     /// starves.
     public Tick next(int clusterVersion) {
-        if (clusterVersion < ClusterVersion.V4) {
+        if (!ClusterFeature.TICK_KINDS.isIn(clusterVersion)) {
             return UNSPECIFIED;
         }
         return this == CLEAN_UP ? TIME : CLEAN_UP;

@@ -22,7 +22,7 @@ import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -189,7 +189,10 @@ public final class Membership {
                                             labelsVersion(view)),
                                     change));
             Outcome outcome =
-                    groupZero.propose(view.version() >= ClusterVersion.V4 ? guarded : change);
+                    groupZero.propose(
+                            ClusterFeature.GUARDED_SETTINGS.isIn(view.version())
+                                    ? guarded
+                                    : change);
             if (!(outcome instanceof Outcome.Rejected)
                     || labelsVersion(current(unchanged)) == labelsVersion(view)) {
                 requireApplied(outcome, unchanged);

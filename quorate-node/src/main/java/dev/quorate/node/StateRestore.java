@@ -17,7 +17,7 @@ import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -139,7 +139,7 @@ public final class StateRestore {
             throw new Failed(refusal);
         }
         boolean begins = next.stage() == Stage.CLOSING;
-        if (view.version() >= ClusterVersion.V4) {
+        if (ClusterFeature.EXCLUSIVE_RESTORES.isIn(view.version())) {
             long index = commit(new RestoreStep(next));
             return begins ? new RestoreState(next.name(), index, next.stage()) : next;
         }

@@ -14,7 +14,7 @@ import dev.quorate.service.WatchCursor;
 import dev.quorate.service.WatchCursor.Step;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -131,7 +131,7 @@ public final class Watch implements AutoCloseable {
                 cluster.shards(),
                 vshard,
                 query,
-                () -> cluster.version() >= ClusterVersion.V4,
+                () -> ClusterFeature.MOVING_WATCHES.isIn(cluster.version()),
                 follow);
     }
 

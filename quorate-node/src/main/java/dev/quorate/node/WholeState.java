@@ -9,7 +9,7 @@ import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -77,7 +77,7 @@ public final class WholeState {
         // ends a pause that never began: if a group is down, the others are not stopped in vain
         changes.decided(pauses(groups, scheduler.randomId(), 0), REQUEST, UNAVAILABLE);
         T result =
-                before.version() < ClusterVersion.V4
+                !ClusterFeature.TRANSACTIONS.isIn(before.version())
                         ? paused(groups, limit, action)
                         : locked(groups, limit, action);
         if (result == null) {
@@ -160,7 +160,7 @@ public final class WholeState {
     /// moves are asked.
     private List<GroupId> locate(MetadataView view) {
         List<VShardMoves.Row> moves = view.vshardMoves().rows();
-        if (!moves.isEmpty() && view.version() < ClusterVersion.V4) {
+        if (!moves.isEmpty() && !ClusterFeature.BACKUPS_DURING_MOVES.isIn(view.version())) {
             throw new Failed("vShards are moving between groups; try again when they have arrived");
         }
         List<ForGroup> questions =

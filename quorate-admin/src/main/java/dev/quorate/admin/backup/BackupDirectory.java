@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
@@ -354,10 +355,11 @@ public final class BackupDirectory {
         Files.write(createPrivate(root.resolve(SUMS)), lines);
         force(root.resolve(SUMS));
         Properties properties = new Properties();
-        String storeFormat = clusterVersion < ClusterVersion.V4 ? FORMAT : V4_FORMAT;
+        String storeFormat = !ClusterFeature.DATABASES.isIn(clusterVersion) ? FORMAT : V4_FORMAT;
         String earlierFormat = manifest(content).isOfStore() ? storeFormat : APPLICATION_FORMAT;
         properties.setProperty(
-                "format", clusterVersion < ClusterVersion.V5 ? earlierFormat : V5_FORMAT);
+                "format",
+                !ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion) ? earlierFormat : V5_FORMAT);
         properties.setProperty("id", content.id());
         properties.setProperty("cluster", content.cluster());
         properties.setProperty("keys", Long.toString(content.keys()));

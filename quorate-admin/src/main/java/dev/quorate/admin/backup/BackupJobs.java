@@ -7,7 +7,7 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -154,7 +154,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if the directory does not suit, or the cluster does not
     ///   answer
     public void schedule(Path target, Duration interval, int keep) throws IOException {
-        if (node.version() < ClusterVersion.V4) {
+        if (!ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
             throw new IllegalArgumentException(
                     "A schedule needs cluster version 4: see `quorate upgrade`.");
         }
@@ -239,7 +239,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if there is neither
     /// @throws IOException if the node's directory cannot be written
     public void stopArchive(Path target) throws IOException {
-        if (node.version() >= ClusterVersion.V4) {
+        if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
             var _ = node.settings().confirm(CONFIRMED);
         }
         BackupSchedule schedule = duties.schedule();
@@ -247,7 +247,7 @@ public final class BackupJobs implements AutoCloseable {
         boolean isArchived = target.equals(duties.archiveDirectory());
         if (!isScheduled && !isArchived) {
             throw new IllegalArgumentException(
-                    node.version() < ClusterVersion.V4
+                    !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
                             ? "This node does not archive changes in %s: name the node that does, with --admin."
                                     .formatted(target)
                             : "The cluster does not archive changes in %s, and has no schedule of backups there. Its archive: %s. Its schedule: %s."

@@ -5,7 +5,7 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -191,7 +191,7 @@ final class ChangeWriter implements AutoCloseable {
     /// Records that the following changes may have rows of a cluster version. The backup before
     /// them may be of an earlier one.
     void recordVersion(int clusterVersion) throws IOException {
-        if (clusterVersion >= ClusterVersion.V5
+        if (ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)
                 && Files.exists(position.path(backups))
                 && !Files.exists(versionFile(backups))) {
             BackupDirectory.write(versionFile(backups), "");
@@ -200,7 +200,8 @@ final class ChangeWriter implements AutoCloseable {
 
     /// Checks that a cluster of this version can use the archived rows.
     static void requireVersion(Path backups, int clusterVersion) {
-        if (clusterVersion < ClusterVersion.V5 && Files.exists(versionFile(backups))) {
+        if (!ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)
+                && Files.exists(versionFile(backups))) {
             throw new BackupFailed(
                     ChangePosition.directory(backups)
                             + " needs cluster version 5: complete the rolling upgrade first");

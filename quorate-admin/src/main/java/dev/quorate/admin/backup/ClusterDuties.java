@@ -3,7 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.backup.ArchiveClient;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,10 +100,10 @@ final class ClusterDuties implements AutoCloseable {
     void startArchive(Path target) throws IOException {
         synchronized (changing) {
             ChangeArchive present = archive;
-            if (node.version() >= ClusterVersion.V4
+            if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
                     && node.settings().get(ArchiveSettings.ARCHIVE).isEmpty()) {
                 share(target, /* creates= */ true);
-            } else if (present == null && node.version() < ClusterVersion.V4) {
+            } else if (present == null && !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
                 BackupDirectory.write(ownArchive, target + "\n");
                 archive = follow(target, "", /* creates= */ true);
             } else {
@@ -175,7 +175,7 @@ final class ClusterDuties implements AutoCloseable {
             ChangeArchive own = archive;
             if (own != null
                     && own.id().isEmpty()
-                    && node.version() >= ClusterVersion.V4
+                    && ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
                     && node.settings().get(ArchiveSettings.ARCHIVE).isEmpty()) {
                 share(own.backups(), /* creates= */ false);
             }

@@ -9,7 +9,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class AdminPeers implements AutoCloseable {
 
     /// Whether all nodes understand forwarded requests.
     boolean isAvailable() {
-        return node.version() >= ClusterVersion.V4;
+        return ClusterFeature.QUERIES.isIn(node.version());
     }
 
     /// Whether a node is a member that is not known to be down.

@@ -38,7 +38,7 @@ import dev.quorate.metadata.TokenStateMirror;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -261,7 +261,7 @@ public final class MetadataDraft {
         }
         // older builds cannot read a state with a gap; a restored checkpoint is a change
         long gap =
-                isRestoring || version < ClusterVersion.V4
+                isRestoring || !ClusterFeature.CATALOG_GAPS.isIn(version)
                         ? 0
                         : checkpoint.upTo() - catalog.lastChangeUpTo(checkpoint.upTo());
         catalog = next.history().withGap(gap);

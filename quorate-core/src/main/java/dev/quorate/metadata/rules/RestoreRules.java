@@ -6,7 +6,7 @@ import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,9 @@ public final class RestoreRules {
     /// The refusal of a move or merge; null if no restore prevents it.
     static @Nullable Rejected moveRefusal(MetadataDraft draft) {
         RestoreState restore =
-                draft.version < ClusterVersion.V4 ? null : RestoreState.in(draft.settings);
+                !ClusterFeature.EXCLUSIVE_RESTORES.isIn(draft.version)
+                        ? null
+                        : RestoreState.in(draft.settings);
         return restore == null
                 ? null
                 : new Rejected(MetadataOutcome.Code.CONFLICT, restore.refusal());

@@ -16,7 +16,7 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -298,7 +298,8 @@ public final class QueuedTransaction {
                 known.put(i, refused.reply());
             }
         }
-        if (allowed.isEmpty() && (seen.isEmpty() || route.version() < ClusterVersion.V4)) {
+        if (allowed.isEmpty()
+                && (seen.isEmpty() || !ClusterFeature.KEY_VERSIONS.isIn(route.version()))) {
             return new Plan.Answer(withKnown(Reply.list(), known));
         }
         Step all = new Step.Change(new KvWrite.Transaction(seen, allowed));

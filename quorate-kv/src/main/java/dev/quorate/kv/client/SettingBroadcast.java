@@ -10,7 +10,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,9 @@ final class SettingBroadcast {
     void await() {
         Queries queries = cluster.queries();
         List<NodeId> others = cluster.view().otherLiveNodes();
-        if (queries == null || others.isEmpty() || cluster.version() < ClusterVersion.V5) {
+        if (queries == null
+                || others.isEmpty()
+                || !ClusterFeature.SETTING_BROADCASTS.isIn(cluster.version())) {
             return;
         }
         try {

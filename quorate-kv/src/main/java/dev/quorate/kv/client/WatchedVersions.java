@@ -7,7 +7,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -86,7 +86,7 @@ final class WatchedVersions {
 
     private static CompletableFuture<Reply> versions(int slot, List<Bytes> own, ShardRoute route) {
         KvQuery query =
-                route.version() < ClusterVersion.V4
+                !ClusterFeature.KEY_VERSIONS.isIn(route.version())
                         ? new KvQuery.Fingerprint(own)
                         : new KvQuery.Versions(own);
         return route.read(slot, query, /* allowReplica= */ false)

@@ -16,6 +16,7 @@ import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ public final class WriteCodec {
         BytesWriter out = new BytesWriter();
         return encode(
                 write,
-                clusterVersion < ClusterVersion.V4
+                !ClusterFeature.VERSIONED_COMMANDS.isIn(clusterVersion)
                         ? out.u8(VERSION)
                         : out.u8(VERSIONED).u8(clusterVersion));
     }
@@ -224,8 +225,8 @@ public final class WriteCodec {
     }
 
     private static boolean isKnown(int header, int version) {
-        return ((header == VERSIONED && version >= ClusterVersion.V4)
-                        || (header == LIMITED && version >= ClusterVersion.V5))
+        return ((header == VERSIONED && ClusterFeature.VERSIONED_COMMANDS.isIn(version))
+                        || (header == LIMITED && ClusterFeature.REPLY_LIMITS.isIn(version)))
                 && version <= ClusterVersion.LATEST;
     }
 

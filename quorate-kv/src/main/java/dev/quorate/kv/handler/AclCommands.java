@@ -13,7 +13,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.RuleText;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -112,7 +112,9 @@ final class AclCommands {
     /// Builds before cluster version 4 would lock the user out.
     private void checkEncoding(String rule) throws RefusedException {
         boolean isStored = !rule.startsWith("<");
-        if (isStored && !RuleText.isUtf8(rule) && clusterVersion.getAsInt() < ClusterVersion.V4) {
+        if (isStored
+                && !RuleText.isUtf8(rule)
+                && !ClusterFeature.FULL_ACL.isIn(clusterVersion.getAsInt())) {
             throw RefusedException.because(
                     "ERR passwords and patterns that are not UTF-8 need cluster version 4: finish"
                             + " the upgrade first");

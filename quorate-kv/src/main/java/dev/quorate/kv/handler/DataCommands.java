@@ -11,7 +11,7 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 
 /// Plans requests with keys.
@@ -33,7 +33,7 @@ final class DataCommands {
                     ? new Plan.Write(message.slot(), new KvWrite.Call(message))
                     : call.server().pubSub().publish(spec, message);
         }
-        if (spec.name().equals("dump") && route.version() < ClusterVersion.V4) {
+        if (spec.name().equals("dump") && !ClusterFeature.KEY_DUMPS.isIn(route.version())) {
             return call.server().keyTransfer().planDump(request);
         }
         boolean spansSlots = route.spansSlots();

@@ -20,7 +20,7 @@ import dev.quorate.kv.route.ScanStep;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.VShardSet;
@@ -98,7 +98,7 @@ final class KeyspaceCommands {
     private CompletableFuture<Reply> size(VShardSet group, boolean withExpiring) {
         return ask(
                 group,
-                route.version() < ClusterVersion.V4
+                !ClusterFeature.DATABASES.isIn(route.version())
                         ? new KvQuery.Size()
                         : new KvQuery.Count(group, true, withExpiring));
     }
@@ -135,7 +135,7 @@ final class KeyspaceCommands {
         }
         RemainingShards remaining = new RemainingShards();
         AtomicBoolean hadEffect = new AtomicBoolean();
-        Database only = route.version() < ClusterVersion.V4 ? null : database;
+        Database only = !ClusterFeature.DATABASES.isIn(route.version()) ? null : database;
         return new Plan.Exclusive(() -> clear(only, remaining, hadEffect), ANSWER_BYTES, false);
     }
 

@@ -26,7 +26,7 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,7 @@ final class PubSubCommands {
         Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
         Plan.Write write = new Plan.Write(message.slot(), new KvWrite.Call(message));
         // from version 4 on, the connection counts the receivers while it waits for the delivery
-        return route.version() >= ClusterVersion.V4
+        return ClusterFeature.CLUSTER_PUB_SUB.isIn(route.version())
                 ? write
                 : new Plan.Split(
                         List.of(write),

@@ -10,7 +10,7 @@ import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -69,7 +69,7 @@ record ScriptRequest(
                     "ERR Can not execute a script with write flag using *_ro command.");
         }
         ScriptCall call =
-                route.version() < ClusterVersion.V4
+                !ClusterFeature.KEPT_SCRIPTS.isIn(route.version())
                         ? new ScriptCall(
                                 slot,
                                 script.text(),

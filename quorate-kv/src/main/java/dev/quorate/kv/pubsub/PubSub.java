@@ -9,7 +9,7 @@ import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +57,9 @@ public final class PubSub {
                 new LogFeed(
                         cluster,
                         after ->
-                                new KvQuery.Messages(after, cluster.version() >= ClusterVersion.V4),
+                                new KvQuery.Messages(
+                                        after,
+                                        ClusterFeature.CLUSTER_PUB_SUB.isIn(cluster.version())),
                         this::published,
                         this::lost,
                         _ -> {});

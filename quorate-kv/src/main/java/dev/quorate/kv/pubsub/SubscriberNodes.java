@@ -10,7 +10,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -156,7 +156,9 @@ public final class SubscriberNodes {
         List<P> answers = new ArrayList<>(List.of(operation.body().apply(request)));
         List<NodeId> others = cluster.view().otherLiveNodes();
         Queries queries = cluster.queries();
-        if (queries != null && !others.isEmpty() && cluster.version() >= ClusterVersion.V4) {
+        if (queries != null
+                && !others.isEmpty()
+                && ClusterFeature.CLUSTER_PUB_SUB.isIn(cluster.version())) {
             try {
                 answers.addAll(
                         queries.within(DEADLINE).callEach(others, operation, request).values());

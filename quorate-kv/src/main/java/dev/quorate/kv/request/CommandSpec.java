@@ -1,7 +1,7 @@
 package dev.quorate.kv.request;
 
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,7 +47,7 @@ public record CommandSpec(
         ///
         /// @param subcommand its first argument, in lower case
         Set<AclCategory> categoriesOf(String subcommand, int version) {
-            return version < ClusterVersion.V4
+            return !ClusterFeature.FULL_ACL.isIn(version)
                     ? categoriesBeforeV4
                     : subcommands.getOrDefault(subcommand, categories);
         }

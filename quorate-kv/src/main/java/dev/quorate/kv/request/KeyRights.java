@@ -1,7 +1,7 @@
 package dev.quorate.kv.request;
 
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.List;
 
 /// The rights that a command needs for one of its keys.
@@ -19,7 +19,7 @@ record KeyRights(boolean reads, boolean writes) {
                         spec.access().readsKeys().test(request),
                         !spec.has(CommandFlag.READONLY)
                                 && spec.group() != CommandGroup.TRANSACTIONS);
-        if (version < ClusterVersion.V4) {
+        if (!ClusterFeature.FULL_ACL.isIn(version)) {
             return usual;
         }
         boolean isFirst = position == 0;

@@ -32,7 +32,7 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
@@ -117,7 +117,7 @@ public final class ShardRoute {
 
     /// Whether the keys of a request may be in several slots.
     public boolean spansSlots() {
-        return !redirects && cluster.version() >= ClusterVersion.V4;
+        return !redirects && ClusterFeature.TRANSACTIONS.isIn(cluster.version());
     }
 
     /// Whether requests may be transactions.
@@ -132,12 +132,12 @@ public final class ShardRoute {
 
     /// Whether requests and replies may exceed the small [Limits].
     public boolean hasLargeRequests() {
-        return transactions != null && cluster.version() >= ClusterVersion.V4;
+        return transactions != null && ClusterFeature.LARGE_REQUESTS.isIn(cluster.version());
     }
 
     /// Whether commands may have a [ReplyLimit].
     public boolean hasReplyLimits() {
-        return transactions != null && cluster.version() >= ClusterVersion.V5;
+        return transactions != null && ClusterFeature.REPLY_LIMITS.isIn(cluster.version());
     }
 
     /// How long a command may take while all groups have leaders.
@@ -416,7 +416,7 @@ public final class ShardRoute {
 
     /// Whether all nodes run queries over many vShards.
     public boolean hasQueries() {
-        return cluster.version() >= ClusterVersion.V4 && cluster.queries() != null;
+        return ClusterFeature.QUERIES.isIn(cluster.version()) && cluster.queries() != null;
     }
 
     /// Counts the keys of some vShards, if [#hasQueries]; see [DatabaseSizes#of]. The future never

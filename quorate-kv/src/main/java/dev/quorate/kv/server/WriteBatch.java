@@ -11,7 +11,7 @@ import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,8 +73,8 @@ final class WriteBatch {
         return first.slot() == next.slot()
                 && isMessage == ShardRoute.isMessage(next.write())
                 && bytes <= (isMessage ? MESSAGE_BYTES_MAX : BYTES_MAX)
-                && (version >= ClusterVersion.V4
-                        || (version >= ClusterVersion.V2
+                && (ClusterFeature.WRITE_BATCHES.isIn(version)
+                        || (ClusterFeature.MULTI_EXEC.isIn(version)
                                 && !isMessage
                                 && isCheap(first)
                                 && isCheap(next)));
@@ -90,7 +90,7 @@ final class WriteBatch {
     /// The content of the entry.
     KvWrite entry() {
         List<KvWrite> all = writes.stream().map(Plan.Write::write).toList();
-        return version >= ClusterVersion.V4
+        return ClusterFeature.WRITE_BATCHES.isIn(version)
                 ? new KvWrite.Batch(all)
                 : new KvWrite.Transaction(
                         List.of(),

@@ -16,6 +16,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.request.Translation;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -64,7 +65,7 @@ public final class DataRequests {
     public static int versionOf(Bytes write) {
         return ArchiveTick.in(write) == null
                 ? CommandCatalog.STORE.versionOf(write)
-                : ClusterVersion.V4;
+                : ClusterFeature.CLUSTER_ARCHIVE.since();
     }
 
     /// Translates a request whose number of arguments is valid.

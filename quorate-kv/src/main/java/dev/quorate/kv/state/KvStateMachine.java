@@ -43,7 +43,7 @@ import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
@@ -251,7 +251,9 @@ public final class KvStateMachine implements TransactionalStateMachine, HeldView
         } else if (!command.command().isEmpty() && ArchiveTick.in(command.command()) == null) {
             Reply reply = execute(command);
             result =
-                    changes.hasPublished() && keys.semantics().version() >= ClusterVersion.V4
+                    changes.hasPublished()
+                                    && ClusterFeature.CLUSTER_PUB_SUB.isIn(
+                                            keys.semantics().version())
                             ? ReplyCodec.encodePublished(reply)
                             : ReplyCodec.encode(reply);
         }

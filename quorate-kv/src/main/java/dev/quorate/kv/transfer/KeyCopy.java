@@ -12,7 +12,7 @@ import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -81,7 +81,10 @@ public final class KeyCopy implements Copy, RowObserver {
 
     @Override
     public void belongsTo(ShardedStateMachine.Move move) {
-        export = move.clusterVersion() < ClusterVersion.V4 ? null : history.export(vshard, move);
+        export =
+                !ClusterFeature.MOVING_WATCHES.isIn(move.clusterVersion())
+                        ? null
+                        : history.export(vshard, move);
     }
 
     private Bytes start(int ofKind) {

@@ -5,7 +5,7 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,7 +80,7 @@ public final class ChangeFollower implements ChangeSource {
         followGroups(state.view());
         readAll();
         MetadataView view = state.confirmed();
-        if (view.version() >= ClusterVersion.V4) {
+        if (ClusterFeature.CLUSTER_ARCHIVE.isIn(view.version())) {
             throw new ChangesMissed(
                     "the cluster was upgraded, and the archive now belongs to all nodes");
         }

@@ -15,7 +15,7 @@ import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -80,8 +80,10 @@ public final class ClusterExport {
 
     private List<String> askFormats() {
         MetadataView view =
-                state.view().version() < ClusterVersion.V4 ? state.confirmed() : state.view();
-        if (view.version() < ClusterVersion.V4) {
+                !ClusterFeature.APPLICATION_BACKUPS.isIn(state.view().version())
+                        ? state.confirmed()
+                        : state.view();
+        if (!ClusterFeature.APPLICATION_BACKUPS.isIn(view.version())) {
             return List.of(ExportRequest.STORE);
         }
         for (GroupInfo group : view.routing().groups()) {

@@ -7,7 +7,7 @@ import dev.quorate.backup.SavedMetadata;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
@@ -46,7 +46,8 @@ public final class ClusterImport {
             StateRestore restore, ClusterExport target, String name, BackupManifest manifest) {
         SavedMetadata saved = manifest.metadata();
         MetadataRestore metadata = new MetadataRestore(saved);
-        boolean isUpgraded = target.state().confirmed().version() >= ClusterVersion.V4;
+        boolean isUpgraded =
+                ClusterFeature.APPLICATION_BACKUPS.isIn(target.state().confirmed().version());
         if (!isUpgraded && !manifest.isOfStore()) {
             throw new WholeState.Failed(
                     "the backup of an application needs cluster version 4: see `quorate upgrade`");

@@ -9,7 +9,7 @@ import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,8 @@ record ExportCalls(
                             when refused.code() == Outcome.Code.QUERY_FAILED ->
                             throw new BackupFailed(
                                     refused.sentence()
-                                            + (state.view().version() < ClusterVersion.V4
+                                            + (!ClusterFeature.APPLICATION_BACKUPS.isIn(
+                                                            state.view().version())
                                                     ? ". Backups of applications need cluster"
                                                             + " version 4: see `quorate upgrade`"
                                                     : ""));

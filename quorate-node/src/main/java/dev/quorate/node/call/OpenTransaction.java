@@ -15,7 +15,7 @@ import dev.quorate.service.Service;
 import dev.quorate.service.Services;
 import dev.quorate.service.WorkingKey;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -50,11 +50,13 @@ final class OpenTransaction implements Transaction {
                 copy -> {
                     int version = service.commands().versionOf(command);
                     scope.requireActive(service, version, /* isWrite= */ true);
-                    // transactions exist from cluster version 4 on
+
                     int field =
                             DataVersion.of(
                                     version,
-                                    Math.max(ClusterVersion.V4, node.clusterVersion().getAsInt()));
+                                    Math.max(
+                                            ClusterFeature.TRANSACTIONS.since(),
+                                            node.clusterVersion().getAsInt()));
                     return apply(
                             service.name(),
                             copy,

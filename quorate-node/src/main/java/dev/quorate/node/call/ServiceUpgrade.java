@@ -14,7 +14,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.ServiceHost;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -92,7 +92,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     /// Whether the node may register its start: other nodes then see which services it lacks.
     public synchronized boolean isAnnounced() {
         MetadataView view = zero.view();
-        return view.version() < ClusterVersion.V4
+        return !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())
                 || refusals >= REFUSALS_MAX
                 || announcements(view).isEmpty();
     }
@@ -178,7 +178,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         if (!showsThisStart(view)) {
             return false;
         }
-        if (view.version() >= ClusterVersion.V4) {
+        if (ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
             want(need);
         }
         // a service must stay usable while group 0 cannot record anything
@@ -216,7 +216,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         wanted.forEach((service, version) ->
                 entries.add(Objects.requireNonNull(versions.activation(service, version))));
         boolean hasEntries = !closed && !entries.isEmpty();
-        if (hasEntries && view.version() >= ClusterVersion.V4) {
+        if (hasEntries && ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
             propose(entries.getFirst());
         }
         if (hasEntries || isHolding) {
@@ -304,7 +304,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         boolean isFirstVersion = need.version() == 1;
         Outcome.Code code = Outcome.Code.UNSUPPORTED;
         String why;
-        if (!isFirstVersion && view.version() < ClusterVersion.V4) {
+        if (!isFirstVersion && !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
             why = "the cluster is below version 4: finalize its upgrade";
         } else if (!lacking.isEmpty()) {
             why = lacking + " do not have it: upgrade or remove these nodes";

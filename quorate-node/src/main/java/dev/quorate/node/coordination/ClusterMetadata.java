@@ -11,7 +11,7 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Backoff;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -120,7 +120,7 @@ public final class ClusterMetadata {
                         .toList();
         List<NodeId> asked =
                 members.stream()
-                        .filter(node -> node.wire().max() >= ClusterVersion.V5)
+                        .filter(node -> ClusterFeature.APPLIER_PROBES.isIn(node.wire().max()))
                         .map(NodeInfo::id)
                         .toList();
         Map<NodeId, Long> replies =

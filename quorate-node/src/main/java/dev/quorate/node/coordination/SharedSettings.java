@@ -15,7 +15,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -88,7 +88,7 @@ public final class SharedSettings {
         MetadataClient call = metadata.forOneCall();
         makeRoom(call, name);
         SetClusterSetting change = new SetClusterSetting(name, value);
-        if (call.view().version() >= ClusterVersion.V4
+        if (ClusterFeature.GUARDED_SETTINGS.isIn(call.view().version())
                 && !name.isEmpty()
                 && name.length() <= RegistryKey.TEXT_LENGTH_MAX) {
             try {
@@ -153,7 +153,7 @@ public final class SharedSettings {
         long seen = versionOf(key, view);
         if (seen == RegistryChange.ABSENT
                 && !before.isEmpty()
-                && view.version() >= ClusterVersion.V4) {
+                && ClusterFeature.GUARDED_SETTINGS.isIn(view.version())) {
             // "absent" would also match after the setting was deleted and dropped meanwhile
             long _ =
                     call.commit(

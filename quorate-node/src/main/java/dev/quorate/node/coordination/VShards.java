@@ -17,7 +17,7 @@ import dev.quorate.placement.HotGroup;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.WhatIf;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -196,7 +196,7 @@ public final class VShards {
     /// @throws IllegalArgumentException if they are invalid, or no node satisfies them
     public void preferLeaders(String conditions) {
         MetadataView view = metadata.current();
-        if (Upgrade.reachable(view) < ClusterVersion.V5) {
+        if (!ClusterFeature.LEADER_PREFERENCE.isIn(Upgrade.reachable(view))) {
             throw new IllegalArgumentException(
                     "Some nodes have an older build, which ignores conditions on leaders. Upgrade"
                             + " them first.");

@@ -14,7 +14,7 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -224,7 +224,8 @@ public final class HealthMonitor {
     /// one does not answer.
     public StopVerdict safeToStop() {
         MetadataView metadata = samples.get().metadata();
-        if (cluster.version() < ClusterVersion.V4 && metadata.topology().nodes().size() > 1) {
+        if (!ClusterFeature.QUERIES.isIn(cluster.version())
+                && metadata.topology().nodes().size() > 1) {
             return new StopVerdict(
                     "nodes report their replicas only from cluster version 4 on; check"
                             + " /health/ready of the other nodes instead",
@@ -254,7 +255,7 @@ public final class HealthMonitor {
 
     private List<HealthReport> ask(List<NodeId> nodes) {
         List<HealthReport> reports = new ArrayList<>();
-        if (nodes.isEmpty() || cluster.version() < ClusterVersion.V4) {
+        if (nodes.isEmpty() || !ClusterFeature.QUERIES.isIn(cluster.version())) {
             return reports;
         }
         try {

@@ -3,7 +3,7 @@ package dev.quorate.node.health;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.health.Problem.Kind;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class NodeProblems {
                                                 .formatted(id.value()))
                                 .begunAt(evidence.since(Symptoms.Kind.UNREACHABLE, id.value())));
             } else if (!evidence.hasAnswered(id)
-                    && evidence.metadata().version() >= ClusterVersion.V4) {
+                    && ClusterFeature.QUERIES.isIn(evidence.metadata().version())) {
                 all.add(
                         Kind.NODE_SILENT.warning(
                                 id,

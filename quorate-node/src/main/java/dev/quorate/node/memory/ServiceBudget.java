@@ -8,7 +8,7 @@ import dev.quorate.metadata.ServiceAlerts.Level;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.ServiceSizes;
 import dev.quorate.node.identity.GroupZero;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -122,7 +122,10 @@ public final class ServiceBudget {
             var _ = zero.submit(MetadataCodec.encode(entry), PROPOSAL);
         }
         // older nodes cannot tell a delete from other writes
-        full = alerts.view().version() < ClusterVersion.V5 ? Map.of() : excesses(alerts);
+        full =
+                !ClusterFeature.RESOURCE_ALERTS.isIn(alerts.view().version())
+                        ? Map.of()
+                        : excesses(alerts);
     }
 
     private Map<String, Excess> excesses(ServiceAlerts alerts) {

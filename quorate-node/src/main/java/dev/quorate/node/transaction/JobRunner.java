@@ -11,7 +11,7 @@ import dev.quorate.node.runtime.ViewTracker;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.CoordinatorInput.Begin;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
@@ -91,7 +91,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                                     + JOBS_MAX
                                     + " transactions; try again later"));
         } else if (request.mode() == TransactionJob.Mode.READ
-                && view.version() >= ClusterVersion.V4
+                && ClusterFeature.TRANSACTIONS.isIn(view.version())
                 && !owners.isEmpty()) {
             Duration observeTime =
                     Collections.max(List.of(OBSERVE_TIMEOUT, deadline.dividedBy(OBSERVE_PART)));

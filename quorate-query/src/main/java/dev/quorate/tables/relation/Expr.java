@@ -9,7 +9,7 @@ import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -143,7 +143,7 @@ public final class Expr {
     /// @hidden
     public void requireSupported(Queries queries) {
         if (op == Op.CALENDAR_FLOOR) {
-            queries.requireVersion(ClusterVersion.V5, "a calendar period");
+            queries.requireVersion(ClusterFeature.CALENDAR_PERIODS.since(), "a calendar period");
         }
         operands.forEach(operand -> operand.requireSupported(queries));
     }

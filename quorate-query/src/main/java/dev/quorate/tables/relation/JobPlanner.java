@@ -5,7 +5,7 @@ import dev.quorate.node.Job;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -129,7 +129,7 @@ final class JobPlanner {
         return switch (node) {
             case PlanNode.Scan scan ->
                     scan.table().placement().equals(column)
-                            && clusterVersion >= ClusterVersion.V5
+                            && ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)
                             && placed.computeIfAbsent(
                                     scan.table().only(List.of()),
                                     table -> job.gather(PlacementCheck.PLACED, table) == 1);

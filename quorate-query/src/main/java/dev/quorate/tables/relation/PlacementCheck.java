@@ -5,7 +5,7 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class PlacementCheck {
     ///
     /// @param needed vShards that the query reads in any case; one of them is asked
     public static boolean holds(Queries queries, Table table, VShardSet needed) {
-        return queries.clusterVersion() >= ClusterVersion.V5
+        return ClusterFeature.TABLE_DECLARATIONS.isIn(queries.clusterVersion())
                 && queries.forPlanning()
                                 .call(
                                         new VShardId(

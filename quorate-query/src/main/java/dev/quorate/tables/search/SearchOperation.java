@@ -11,7 +11,7 @@ import dev.quorate.query.QueryFunction;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Indexed;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +72,7 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
             return gathered.get();
         } catch (RejectedException refused) {
             if (!QueryFailure.isResultTooLarge(refused.outcome())
-                    || queries.clusterVersion() < ClusterVersion.V5) {
+                    || !ClusterFeature.PAGED_SEARCHES.isIn(queries.clusterVersion())) {
                 throw refused;
             }
         }

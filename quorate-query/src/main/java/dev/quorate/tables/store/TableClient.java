@@ -11,7 +11,7 @@ import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public final class TableClient {
         // placement
         if (found.isEmpty()
                 && !table.placement().isEmpty()
-                && node.version() >= ClusterVersion.V5
+                && ClusterFeature.TABLE_DECLARATIONS.isIn(node.version())
                 && node.queries().call(vshard, TableFunctions.DECLARED, table.name()).isEmpty()) {
             try {
                 var _ = catalog.declare(table, /* creates= */ false);
@@ -76,7 +76,7 @@ public final class TableClient {
 
     /// The stored declarations of all tables, by name. Needs cluster version 5.
     public List<Table> list() {
-        node.queries().requireVersion(ClusterVersion.V5, "listing tables");
+        node.queries().requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "listing tables");
         return catalog.list();
     }
 
@@ -84,7 +84,8 @@ public final class TableClient {
     /// stream must be closed. Needs cluster version 5.
     public Stream<Row> storedRows(String table) {
         Table.requireName(table);
-        node.queries().requireVersion(ClusterVersion.V5, "reading stored rows");
+        node.queries()
+                .requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "reading stored rows");
         return node.queries().within(Duration.ofDays(1)).stream(TableFunctions.ROWS, table);
     }
 
@@ -93,7 +94,8 @@ public final class TableClient {
     /// the name is used again. Needs cluster version 5.
     public void drop(String table) {
         Table.requireName(table);
-        node.queries().requireVersion(ClusterVersion.V5, "dropping a table");
+        node.queries()
+                .requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "dropping a table");
         catalog.drop(table);
         RetentionSettings retention = new RetentionSettings(table);
         boolean isCurrent = node.settings().confirm(TablePort.DEADLINE);

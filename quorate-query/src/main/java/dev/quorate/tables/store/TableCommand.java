@@ -9,6 +9,7 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
@@ -46,7 +47,10 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
     Bytes encode() {
         BytesWriter out =
                 new BytesWriter()
-                        .u8(version < ClusterVersion.V5 ? FORMAT_V4 : FORMAT_V5)
+                        .u8(
+                                !ClusterFeature.TABLE_DECLARATIONS.isIn(version)
+                                        ? FORMAT_V4
+                                        : FORMAT_V5)
                         .i32(vshard.value());
         changes.forEach(change -> change.writeTo(out));
         return out.finish();
@@ -71,7 +75,11 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
                 new TableCommand(
                         version,
                         new VShardId(in.i32()),
-                        TableChange.readAll(in, version < ClusterVersion.V5 ? KINDS_V4 : KINDS_V5));
+                        TableChange.readAll(
+                                in,
+                                !ClusterFeature.TABLE_DECLARATIONS.isIn(version)
+                                        ? KINDS_V4
+                                        : KINDS_V5));
         decoded.changes.forEach(change -> decoded.check(change, floors));
         return decoded;
     }
@@ -82,7 +90,8 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
         for (TableChange change : changes) {
             if (change instanceof TableChange.Put(Table table, List<Bytes> rows)) {
                 Declaration stored = declarations.of(vshard, table.name());
-                boolean isChecked = version >= ClusterVersion.V5 || stored.revision() > 0;
+                boolean isChecked =
+                        ClusterFeature.TABLE_DECLARATIONS.isIn(version) || stored.revision() > 0;
                 if (isChecked && !stored.admits(table)) {
                     return null;
                 }

@@ -5,6 +5,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -147,7 +148,7 @@ final class TableWrite {
     }
 
     private TableCommand command(VShardId vshard, List<TableChange> changes) {
-        if (port.version() < ClusterVersion.V5) {
+        if (!ClusterFeature.TABLE_DECLARATIONS.isIn(port.version())) {
             return new TableCommand(ClusterVersion.V4, vshard, changes);
         }
         return new TableCommand(

@@ -112,6 +112,7 @@ final class NodeParts {
     private final JobRunner transactions;
     private final QueryHost queries;
     private final Membership membership;
+    private final PeerBook peers;
     private final ServiceUpgrade serviceUpgrade;
     private final ServiceBudget serviceBudget;
     private final @Nullable ClusterSecurity security;
@@ -152,7 +153,7 @@ final class NodeParts {
         factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
         serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
-        PeerBook peers = new PeerBook(catalog, start.directory(), port);
+        peers = new PeerBook(catalog, start.directory(), port);
         register("peers", peers::close, peers::trouble);
         links = startLinks(start, peers, transfer);
         liveness = liveness();
@@ -504,6 +505,10 @@ final class NodeParts {
 
     TransactionRunner transactions() {
         return transactions;
+    }
+
+    PeerBook peers() {
+        return peers;
     }
 
     Membership membership() {

@@ -110,6 +110,12 @@ public final class Quorate implements Cluster, AutoCloseable {
                         parts.loadMeter().refused(),
                         parts.boundary()::failures);
         health.start();
+        ClusterSecurity security = parts.security();
+        if (security != null) {
+            StagedKeyProbe probe = new StagedKeyProbe(parts.peers(), queries);
+            queries.register(probe);
+            security.findStoredKeysWith(probe::storing);
+        }
     }
 
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding

@@ -72,7 +72,8 @@ public final class Trio implements AutoCloseable {
             Path own = directory.resolve("n" + i);
             founders.add(new Founder(own, addresses.get(i - 1), "", "", settings.apply(i)));
         }
-        Founders.prepare(new Plan(founders, GROUPS, 3, directory.resolve("ca")));
+        Founders.prepare(
+                new Plan(founders, GROUPS, Math.min(3, addresses.size()), directory.resolve("ca")));
     }
 
     /// From their next start on, nodes ask here for the addresses of hosts.

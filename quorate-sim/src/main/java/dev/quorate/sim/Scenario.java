@@ -307,6 +307,15 @@ public enum Scenario {
             SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
             return new NarrowPathsRun(simulation(draw, config), config, draw.random).play();
         }
+    },
+    /// Nodes rotate their keys during crashes and partitions.
+    KEY_ROTATION {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig usual = SimConfig.ordinary(draw.random.pick(List.of(3, 3, 5)), 1);
+            SimConfig config = draw.shape(usual, Faults.NONE, 1).config();
+            return new KeyRotationRun(simulation(draw, config), config, draw.random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

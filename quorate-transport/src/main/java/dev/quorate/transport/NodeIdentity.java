@@ -21,6 +21,7 @@ public final class NodeIdentity {
     static final String DIRECTORY = "tls";
     private static final double RENEWAL_SPREAD = 0.1;
     private static final String KEY_FILE = "node.key";
+    private static final String NEXT_KEY_FILE = "node.key.next";
     static final String CHAIN_FILE = "node.pem";
     private static final String REQUEST_FILE = "node.csr";
     static final String ROOTS_FILE = "ca.pem";
@@ -133,6 +134,12 @@ public final class NodeIdentity {
         PrivateKey key = Certificates.readKey(tls.resolve(KEY_FILE));
         List<X509Certificate> chain = Certificates.read(tls.resolve(CHAIN_FILE));
         List<X509Certificate> roots = Certificates.read(tls.resolve(ROOTS_FILE));
+        Path next = tls.resolve(NEXT_KEY_FILE);
+        if (Files.exists(next)
+                && !chain.isEmpty()
+                && !Certificates.match(key, chain.getFirst().getPublicKey())) {
+            key = Certificates.readKey(next); // a crash has interrupted replaceIn
+        }
         try {
             return of(key, chain, roots);
         } catch (IllegalArgumentException e) {
@@ -147,6 +154,28 @@ public final class NodeIdentity {
         new Certified(chain, roots).save(directory);
     }
 
+    /// Saves this identity in place of one with another key. After a crash, [#load] finds one of
+    /// the two whole: the certificate decides which.
+    ///
+    /// @hidden
+    public void replaceIn(Path directory) throws IOException {
+        Path tls = directory.resolve(DIRECTORY);
+        // the present key may be only in the file that is overwritten next
+        loadOfAnyAge(directory).save(directory);
+        PemFile.writeSecret(tls.resolve(NEXT_KEY_FILE), Certificates.encode(key));
+        new Certified(chain, roots).save(directory);
+        save(directory);
+        Files.delete(tls.resolve(NEXT_KEY_FILE));
+        Files.deleteIfExists(tls.resolve(REQUEST_FILE));
+    }
+
+    /// The node's keys.
+    ///
+    /// @hidden
+    public KeyPair keys() {
+        return new KeyPair(chain.getFirst().getPublicKey(), key);
+    }
+
     /// Copy with the same key, another certificate and other roots.
     ///
     /// @throws IllegalArgumentException if they do not belong together
@@ -156,7 +185,7 @@ public final class NodeIdentity {
 
     /// Creates a request for another certificate for the same key.
     public CertificateRequest request() {
-        return CertificateRequest.of(new KeyPair(chain.getFirst().getPublicKey(), key));
+        return CertificateRequest.of(keys());
     }
 
     /// The cluster and the id of the node.

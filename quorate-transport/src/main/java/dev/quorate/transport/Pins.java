@@ -13,6 +13,12 @@ public interface Pins {
     /// is unknown, removed or revoked.
     @Nullable Bytes pinOf(NodeId node);
 
+    /// The hash of a second key that the node may present, while it rotates its key; otherwise
+    /// null.
+    default @Nullable Bytes stagedPinOf(NodeId node) {
+        return null;
+    }
+
     /// The latest boot epoch of a node that group 0 has recorded; 0 for none.
     default long bootEpochOf(NodeId node) {
         return 0;

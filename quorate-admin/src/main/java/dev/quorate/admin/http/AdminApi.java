@@ -401,6 +401,13 @@ public final class AdminApi {
                     NoFields.class,
                     Done.class,
                     "Renews the node's certificate");
+    public static final AdminRoute<NoFields, Done> KEY_ROTATE =
+            post(
+                    "/v1/security/rotate-key",
+                    ADMIN,
+                    NoFields.class,
+                    Done.class,
+                    "Replaces the node's key");
     public static final AdminRoute<CaSource, Done> CA_STAGE =
             post(
                     "/v1/security/ca/stage",

@@ -39,12 +39,20 @@ public final class SecurityService implements HttpService {
     public void routing(HttpRules rules) {
         AdminApi.SECURITY.handle(rules, this::read);
         serve(rules, AdminApi.CERTIFICATE_RENEW, (on, _) -> new Done("Renewed: " + on.renew()));
+        serve(rules, AdminApi.KEY_ROTATE, (on, _) -> rotateKey(on));
         serve(rules, AdminApi.CA_STAGE, SecurityService::stage);
         serve(rules, AdminApi.CA_FINALIZE, SecurityService::finish);
         serve(rules, AdminApi.CA_ABANDON, SecurityService::abandon);
         serve(rules, AdminApi.KEY_REVOKE, SecurityService::revoke);
         serve(rules, AdminApi.TOKEN_CREATE, SecurityService::createToken);
         serve(rules, AdminApi.TOKEN_REVOKE, SecurityService::revokeToken);
+    }
+
+    private static Done rotateKey(ClusterSecurity security) {
+        NodeId node = security.rotateKey().name().node();
+        return new Done(
+                "Node %d has the new key %s; the old one is no longer accepted."
+                        .formatted(node.value(), security.report().certificate().spkiSha256()));
     }
 
     private void read(ServerRequest request, ServerResponse response) {

@@ -36,12 +36,33 @@ import picocli.CommandLine.Spec;
         subcommands = {
             CertCommand.Show.class,
             CertCommand.Renew.class,
+            CertCommand.RotateKey.class,
             CertCommand.RotateCa.class,
             CertCommand.Revoke.class,
             CertCommand.Request.class,
         })
 public final class CertCommand {
     private CertCommand() {}
+
+    /// `quorate cert rotate-key`.
+    @Command(
+            name = "rotate-key",
+            description = "Replaces the key of a node while it serves. All nodes must run.")
+    static final class RotateKey implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+
+        @Parameters(paramLabel = "NODE", description = "The node's id.")
+        private long node;
+
+        @Override
+        public Integer call() {
+            Done done =
+                    options.first((client, endpoint) ->
+                            client.call(endpoint.to(node), AdminApi.KEY_ROTATE));
+            options.print(done, done.done() + "\n");
+            return 0;
+        }
+    }
 
     /// `quorate cert show`.
     @Command(name = "show", description = "Shows the certificate of every node that responds.")

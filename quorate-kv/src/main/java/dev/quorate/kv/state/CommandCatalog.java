@@ -22,7 +22,6 @@ import dev.quorate.kv.type.SortedSets;
 import dev.quorate.kv.type.Streams;
 import dev.quorate.kv.type.StringParts;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +78,7 @@ final class CommandCatalog {
     }
 
     private void add(CommandSpec spec) {
-        if (spec.since() < ClusterVersion.V1) {
+        if (spec.since() <= 0) {
             throw new IllegalStateException(
                     "command " + spec.name() + " has no cluster version: define it with since()");
         }

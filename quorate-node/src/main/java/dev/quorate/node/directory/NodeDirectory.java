@@ -278,7 +278,8 @@ public final class NodeDirectory {
                             + " has links to other nodes: set it in quorate.toml to the address at"
                             + " which peers reach this node");
         }
-        if (!bound.equals(spkiSha256)) {
+        if (!bound.equals(spkiSha256)
+                && !spkiSha256.equals(StagedKeys.load(this).get(decision.self()))) {
             throw new StartRefused(
                     "the key in "
                             + root.resolve("tls")

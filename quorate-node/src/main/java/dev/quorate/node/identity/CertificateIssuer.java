@@ -140,6 +140,10 @@ final class CertificateIssuer implements Registrar {
         Refusal last = new Refusal(Retry.LATER, "too many nodes join at the same time");
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             MetadataView view = groupZero.view();
+            if (!view.identities().stagedKey(identity.now().name().node()).isEmpty()) {
+                // the new node gets only pinned keys, and must be able to reach at least this node
+                return new Refusal(Retry.LATER, "this node is rotating its key");
+            }
             EnrolmentDecision decision =
                     JoinTokenPolicy.present(view, groupZero.nowMicros(), claim);
             switch (decision) {

@@ -2,10 +2,6 @@ package dev.quorate.node.identity;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.enrolment.CertificatePolicy;
-import dev.quorate.enrolment.EnrolmentDecision;
-import dev.quorate.enrolment.EnrolmentDecision.Issue;
-import dev.quorate.enrolment.EnrolmentDecision.Propose;
-import dev.quorate.enrolment.EnrolmentDecision.Refuse;
 import dev.quorate.enrolment.JoinTokenPolicy;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.CaTrustChange;
@@ -42,12 +38,14 @@ import org.slf4j.LoggerFactory;
 final class CertificateRenewer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewer.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration ROTATION_LOOK = Duration.ofMillis(100);
     private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
     private static final long MISSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
     private static final int PROPOSALS_MAX = 32;
 
     private final RenewerParts parts;
+    private final KeyRotator keys;
     private final double jitter;
     private final Thread thread;
     private final Semaphore news = new Semaphore(0);
@@ -65,8 +63,13 @@ final class CertificateRenewer implements AutoCloseable {
     /// @param random spreads the renewals of nodes whose certificates were issued at the same time
     CertificateRenewer(RenewerParts parts, RandomGenerator random) {
         this.parts = parts;
+        keys = new KeyRotator(parts, this::propose);
         jitter = random.nextDouble();
         thread = Thread.ofVirtual().name("quorate-identity").unstarted(this::run);
+    }
+
+    KeyRotator keys() {
+        return keys;
     }
 
     /// Starts the thread.
@@ -125,6 +128,7 @@ final class CertificateRenewer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        keys.fail("this node is stopping");
         for (var left = wanted.poll(); left != null; left = wanted.poll()) {
             left.completeExceptionally(new IOException("this node is stopping"));
         }
@@ -134,7 +138,8 @@ final class CertificateRenewer implements AutoCloseable {
         while (!closed) {
             check();
             try {
-                if (news.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (news.tryAcquire(
+                        (keys.isBusy() ? ROTATION_LOOK : LOOK).toMillis(), TimeUnit.MILLISECONDS)) {
                     news.drainPermits();
                 }
             } catch (InterruptedException e) {
@@ -162,6 +167,7 @@ final class CertificateRenewer implements AutoCloseable {
                 if (parts.groupZero().leads()) {
                     leaderTasks(view);
                 }
+                keys.advance();
             }
             trouble = "";
             backoff.reset();
@@ -273,24 +279,13 @@ final class CertificateRenewer implements AutoCloseable {
     /// another node.
     private NodeIdentity next(MetadataView view, boolean known) throws IOException {
         NodeIdentity now = used();
-        long micros = parts.groupZero().nowMicros();
+
         if (!known) {
             // after a long downtime, this node has only its files until group 0 confirms the view
             NodeIdentity own = parts.renewedAlone(now);
-            return own == null ? parts.peers().renewal(view, now) : own;
+            return own == null ? parts.peers().renewal(view, now, now.keys()) : own;
         }
-        EnrolmentDecision decision =
-                CertificatePolicy.renew(view, micros, parts.self(), now.spkiSha256());
-        return switch (decision) {
-            case Refuse(_, String sentence) -> throw new IOException(sentence);
-            case Propose _ -> throw new IllegalStateException("a renewal needs no proposal");
-            case Issue issue -> {
-                List<X509Certificate> chain = parts.issuer().certify(view, issue, now.request());
-                yield chain == null
-                        ? parts.peers().renewal(view, now)
-                        : now.with(chain, CertificateIssuer.roots(view));
-            }
-        };
+        return parts.certified(view, now.keys());
     }
 
     /// Adopts the roots that group 0 trusts. If they exclude the authority of this node's own

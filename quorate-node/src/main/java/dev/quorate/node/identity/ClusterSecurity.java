@@ -30,9 +30,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Certificates, authorities, join tokens and revocations of the cluster, with the operations to
@@ -126,6 +129,10 @@ public final class ClusterSecurity implements AutoCloseable {
     }
 
     /// The enrolment listener's address.
+    ///
+    /// @deprecated Use the setting `links.enrol`.
+    /// @hidden
+    @Deprecated
     public InetSocketAddress doorAddress() {
         return enrolment.address();
     }
@@ -149,14 +156,37 @@ public final class ClusterSecurity implements AutoCloseable {
     ///
     /// @throws SecurityRefused if no node issued a certificate
     public NodeIdentity renew() {
+        return await(renewer.renew(), "The certificate was not renewed");
+    }
+
+    /// Replaces this node's key, without interrupting its links. Returns after some seconds, when
+    /// the old key is no longer pinned. Needs cluster version 5, and all nodes must run.
+    ///
+    /// @throws SecurityRefused if the node keeps its key, or the rotation has not ended in two
+    ///   minutes
+    public NodeIdentity rotateKey() {
+        var _ = current();
+        CompletableFuture<NodeIdentity> done = renewer.keys().rotate();
+        renewer.nudge();
+        return await(done, "The key was not rotated");
+    }
+
+    /// Sets the call with which [#rotateKey] finds those of some nodes that have a staged key on
+    /// disk.
+    ///
+    /// @hidden
+    public void findStoredKeysWith(BiFunction<List<NodeId>, Bytes, Set<NodeId>> call) {
+        renewer.keys().askThrough(call);
+    }
+
+    private static NodeIdentity await(CompletableFuture<NodeIdentity> done, String otherwise) {
         try {
-            return renewer.renew().get(RENEWAL_WAIT.toSeconds(), TimeUnit.SECONDS);
+            return done.get(RENEWAL_WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new SecurityRefused(
-                    "The certificate was not renewed: " + cause.getMessage() + ".", e);
+            throw new SecurityRefused(otherwise + ": " + cause.getMessage() + ".", e);
         } catch (TimeoutException e) {
-            throw new SecurityRefused("The certificate was not renewed in time.", e);
+            throw new SecurityRefused(otherwise + " in time.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SecurityRefused("Interrupted.", e);

@@ -11,6 +11,7 @@ import dev.quorate.transport.enrolment.Enrolment;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
+import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,8 @@ record EnrolmentPeers(NodeId self, Pins pins, List<KnownPeer> remembered) {
     /// Requests a new certificate for this node.
     ///
     /// @throws IOException if no node issued one; the message is the last failure
-    NodeIdentity renewal(MetadataView view, NodeIdentity now) throws IOException {
-        return ask(view, peer -> Enrolment.renew(now, pins, peer.node(), peer.address()));
+    NodeIdentity renewal(MetadataView view, NodeIdentity now, KeyPair keys) throws IOException {
+        return ask(view, peer -> Enrolment.renew(now, keys, pins, peer.node(), peer.address()));
     }
 
     /// Fetches an authority with its key; null if no node sent it.

@@ -1,11 +1,18 @@
 package dev.quorate.node.identity;
 
+import dev.quorate.enrolment.CertificatePolicy;
+import dev.quorate.enrolment.EnrolmentDecision;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.IssuerStore;
 import dev.quorate.transport.LiveIdentity;
 import dev.quorate.transport.NodeIdentity;
 import dev.quorate.types.NodeId;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,5 +50,23 @@ record RenewerParts(
                                 authority.issue(
                                         now.name().node(), now.request().key(), from, validity)),
                         now.roots());
+    }
+
+    /// An identity with a new certificate for this node's pinned or staged keys: from its own
+    /// authority if it has that key, otherwise from another node.
+    NodeIdentity certified(MetadataView view, KeyPair keys) throws IOException {
+        CertificateRequest request = CertificateRequest.of(keys);
+        return switch (CertificatePolicy.renew(
+                view, groupZero.nowMicros(), self(), request.spkiSha256())) {
+            case EnrolmentDecision.Refuse(_, String sentence) -> throw new IOException(sentence);
+            case EnrolmentDecision.Propose _ ->
+                    throw new IllegalStateException("a renewal needs no proposal");
+            case EnrolmentDecision.Issue issue -> {
+                List<X509Certificate> chain = issuer.certify(view, issue, request);
+                yield chain == null
+                        ? peers.renewal(view, identity.now(), keys)
+                        : NodeIdentity.of(keys.getPrivate(), chain, CertificateIssuer.roots(view));
+            }
+        };
     }
 }

@@ -1,10 +1,12 @@
 package dev.quorate.node.peer;
 
+import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.node.directory.StagedKeys;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.LaneQueue;
 import dev.quorate.node.supervision.SupervisedThread;
@@ -51,6 +53,8 @@ public final class PeerBook implements Pins {
     private boolean joined;
     private volatile String trouble = "";
     private volatile Map<NodeId, Bytes> pins;
+    private volatile Map<NodeId, Bytes> staged;
+    private volatile Map<NodeId, Bytes> stagedOnDisk;
     private volatile @Nullable MetadataView view;
     private final Map<NodeId, Hint> hints = new ConcurrentHashMap<>();
     private volatile Map<NodeId, Long> incarnations = Map.of();
@@ -65,6 +69,8 @@ public final class PeerBook implements Pins {
         this.catalog = catalog;
         this.directory = directory;
         pins = pins(catalog.peers());
+        stagedOnDisk = StagedKeys.load(directory);
+        staged = stagedOnDisk;
         thread = new SupervisedThread("quorate-peers", RestartPolicy.DEFAULT, this::run);
     }
 
@@ -152,6 +158,17 @@ public final class PeerBook implements Pins {
     }
 
     @Override
+    public @Nullable Bytes stagedPinOf(NodeId node) {
+        Bytes key = staged.get(node);
+        return key == null || whyGone(node, key) != null ? null : key;
+    }
+
+    /// Whether this node accepts a staged key, also after a restart.
+    public boolean hasStored(Bytes key) {
+        return stagedOnDisk.containsValue(key);
+    }
+
+    @Override
     public long bootEpochOf(NodeId node) {
         MetadataView known = view;
         NodeInfo recorded = known == null ? null : known.topology().node(node);
@@ -232,6 +249,12 @@ public final class PeerBook implements Pins {
                         || view.version() > catalog.clusterVersion();
         this.view = view;
         pins = pins(peers);
+        staged =
+                view.identities().staged().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        Identities.StagedKey::node,
+                                        Identities.StagedKey::spkiSha256));
         incarnations =
                 view.topology().nodes().stream()
                         .collect(Collectors.toMap(NodeInfo::id, NodeInfo::incarnation));
@@ -247,6 +270,11 @@ public final class PeerBook implements Pins {
             if (unsaved) {
                 catalog.save(directory.catalog());
                 unsaved = false;
+            }
+            // after the catalog, which takes over a key that was confirmed
+            if (!staged.equals(stagedOnDisk)) {
+                StagedKeys.save(directory, staged);
+                stagedOnDisk = staged;
             }
             if (joined) {
                 directory.endJoining();

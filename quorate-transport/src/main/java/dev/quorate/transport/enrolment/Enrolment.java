@@ -99,12 +99,19 @@ public final class Enrolment {
     /// @throws IOException as [#join]
     public static NodeIdentity renew(NodeIdentity identity, Pins pins, NodeId from, String at)
             throws IOException {
+        return renew(identity, identity.keys(), pins, from, at);
+    }
+
+    /// The same for keys that the node has staged.
+    public static NodeIdentity renew(
+            NodeIdentity identity, KeyPair keys, Pins pins, NodeId from, String at)
+            throws IOException {
         NodeName name = identity.name();
-        Renew request = new Renew(name.cluster(), name.node(), identity.request());
+        Renew request = new Renew(name.cluster(), name.node(), CertificateRequest.of(keys));
         PeerTrust trust = PeerTrust.of(new LiveIdentity(identity), pins).expecting(from);
         Issued issued = issued(ask(address(at), null, trust, request));
         try {
-            NodeIdentity next = identity.with(issued.chain(), issued.roots());
+            NodeIdentity next = NodeIdentity.of(keys.getPrivate(), issued.chain(), issued.roots());
             if (next.name().equals(name)) {
                 return next;
             }

@@ -4,7 +4,9 @@ import dev.quorate.transport.NodeIdentity;
 import dev.quorate.transport.failure.CloseReason;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
+import dev.quorate.transport.tls.PeerTrust;
 import dev.quorate.transport.tls.PeerTrust.Standing;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FeatureSet;
@@ -175,6 +177,21 @@ public final class DialedConnection {
             return standing == Standing.STALE || shown != context.identity().now();
         } catch (Refused refused) {
             refuse(refused);
+            return false;
+        }
+    }
+
+    /// Whether the peer has staged another key than the one that it has shown here.
+    boolean showsOutgoingKey() {
+        Bytes staged = context.options().pins().stagedPinOf(peer);
+        SSLEngine tls = engine;
+        try {
+            return staged != null
+                    && tls != null
+                    && state == State.UP
+                    && !staged.equals(
+                            NodeIdentity.spkiSha256(PeerTrust.shown(tls.getSession())[0]));
+        } catch (Refused noCertificate) {
             return false;
         }
     }

@@ -44,6 +44,9 @@ final class DialedLink implements DialedConnection.Owner {
     /// Time to wait for the name service if another address can be tried.
     private static final long NAMES_MILLIS = 1_000;
 
+    /// Least time between two connections that are opened to see a peer's next key.
+    private static final long REKEY_NANOS = 2_000_000_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
     private final LinkContext context;
@@ -69,6 +72,7 @@ final class DialedLink implements DialedConnection.Owner {
     private @Nullable DialedConnection lookingUp;
     private @Nullable ScheduledFuture<?> redial;
     private boolean closed;
+    private long rekeyAfterNanos = System.nanoTime();
     // written by the event loop only; read by any thread for statistics
     private volatile @Nullable DialedConnection current;
     private volatile @Nullable FeatureSet features;
@@ -278,6 +282,13 @@ final class DialedLink implements DialedConnection.Owner {
         if (old != null && answer != null && answer.bootEpoch() < hello.bootEpoch()) {
             breaker.resetFaults();
             old.close(RefusalCode.CLOSED, peer + " was restarted");
+        } else if (old != null
+                && old.showsOutgoingKey()
+                && System.nanoTime() - rekeyAfterNanos >= 0) {
+            // A peer dials again when it has switched its key. The pause keeps two peers that have
+            // not from redialling each other.
+            rekeyAfterNanos = System.nanoTime() + REKEY_NANOS;
+            replace(old);
         }
         dial();
         dialCaller();
@@ -301,7 +312,13 @@ final class DialedLink implements DialedConnection.Owner {
     /// replaced, a new connection is opened; the old one carries frames until the new one is up.
     void verifyAgain() {
         DialedConnection old = current;
-        if (old == null || !old.superseded() || closed || successor != null) {
+        if (old != null && old.superseded()) {
+            replace(old);
+        }
+    }
+
+    private void replace(DialedConnection old) {
+        if (closed || successor != null) {
             return;
         }
         DialedConnection next = new DialedConnection(context, dialler, peer, old.address(), this);

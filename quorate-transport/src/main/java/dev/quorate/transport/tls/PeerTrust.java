@@ -149,7 +149,10 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         }
         Bytes pin;
         String gone;
+        boolean isStaged;
         try {
+            // in this order, because a confirmation first pins the key and then unstages it
+            isStaged = key.equals(pins.stagedPinOf(node));
             pin = pins.pinOf(node);
             gone = pin == null ? pins.whyGone(node, key) : null;
         } catch (RuntimeException e) {
@@ -164,7 +167,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                     RefusalCode.UNKNOWN_NODE,
                     node + " is not a node of this cluster, or its identity was revoked");
         }
-        if (!pin.equals(key)) {
+        if (!pin.equals(key) && !isStaged) {
             throw new Refused(
                     RefusalCode.WRONG_KEY,
                     node + " presented another key than the one pinned to it");

@@ -82,6 +82,9 @@ public final class HeldViews {
 
     /// Closes the views whose leases have ended.
     public void expire() {
+        if (leases.isEmpty()) {
+            return;
+        }
         keys(key -> nanos.getAsLong() - Objects.requireNonNull(leases.get(key)).untilNanos() >= 0)
                 .forEach(this::close);
     }

@@ -134,6 +134,6 @@ public final class WatchCursor {
 
     private Step.Pause backOff() {
         waits = false;
-        return new Step.Pause(backoff.nextNanos(index));
+        return new Step.Pause(backoff.nextCeilingNanos());
     }
 }

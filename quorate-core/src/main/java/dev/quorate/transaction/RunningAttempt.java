@@ -421,7 +421,7 @@ final class RunningAttempt {
     }
 
     /// A group has applied the step of the present phase.
-    private void applied(Outcome.Applied applied, Verdict verdict) {
+    private void applied(Outcome.Applied applied, @Nullable Verdict verdict) {
         switch (phase) {
             case Staging _ when verdict != Verdict.DONE ->
                     grantLost(applied.group() + " has ended its lock");

@@ -30,7 +30,8 @@ public final class Backoff {
         return ceiling - Math.floorMod(Hash64.of(ceiling, entropy), ceiling / 2 + 1);
     }
 
-    /// The next pause without jitter, for a caller that competes with no other one.
+    /// The next pause without jitter, for a caller that competes with no other one, or has no
+    /// entropy.
     public long nextCeilingNanos() {
         long ceiling = ceilingNanos;
         ceilingNanos = ceiling > maxNanos / 2 ? maxNanos : 2 * ceiling;

@@ -1,12 +1,12 @@
 package dev.quorate.lane;
 
-import dev.quorate.read.GroupQuery;
-import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.HeldViews;
 import dev.quorate.read.ViewRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -57,7 +57,7 @@ class MachineViewsTest {
         LongStream.of(1, 1, 2).forEach(snapshot -> ask(new ViewRequest.Open(snapshot), 0));
         ask(new ViewRequest.Renew(1), 5);
 
-        nanos = MachineViews.KIND.leaseNanos();
+        nanos = 10_000_000_000L;
         views.expire();
 
         assertThat(closed).containsExactly(2);

@@ -36,8 +36,14 @@ public final class KeyExport implements AutoCloseable {
     private @Nullable ChangeRecording recording;
     private long recordingUsedMicros;
 
-    /// A machine without a lane has a registry of its own, in which no lease ends.
-    private HeldViews views = new HeldViews(() -> 0);
+    /// The time of the last entry or query. It is the clock of `own`.
+    private long lastMicros;
+
+    /// Holds the exports unless the lane provides its registry, which it cannot through a wrapper
+    /// of the machine.
+    private final HeldViews own = new HeldViews(() -> lastMicros * 1_000);
+
+    private HeldViews views = own;
 
     /// A kept state.
     private record Frozen(
@@ -181,6 +187,8 @@ public final class KeyExport implements AutoCloseable {
 
     /// Ends a recording that has not been read for a while, to free its memory.
     public void endIfIdle(Keyspace keys, long nowMicros) {
+        lastMicros = nowMicros;
+        own.expire();
         if (recording != null
                 && nowMicros - recordingUsedMicros
                         > (recording.isOfLog() ? UNARCHIVED_MICROS : IDLE_MICROS)) {

@@ -279,7 +279,7 @@ public final class NodeDirectory {
                             + " which peers reach this node");
         }
         if (!bound.equals(spkiSha256)
-                && !spkiSha256.equals(StagedKeys.load(this).get(decision.self()))) {
+                && !spkiSha256.equals(StagedKeys.load(this).getOrDefault(decision.self(), bound))) {
             throw new StartRefused(
                     "the key in "
                             + root.resolve("tls")

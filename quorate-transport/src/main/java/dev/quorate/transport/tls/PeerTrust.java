@@ -17,6 +17,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -152,7 +153,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         boolean isStaged;
         try {
             // in this order, because a confirmation first pins the key and then unstages it
-            isStaged = key.equals(pins.stagedPinOf(node));
+            isStaged = Objects.equals(key, pins.stagedPinOf(node));
             pin = pins.pinOf(node);
             gone = pin == null ? pins.whyGone(node, key) : null;
         } catch (RuntimeException e) {

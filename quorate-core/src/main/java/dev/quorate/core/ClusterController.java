@@ -146,7 +146,7 @@ final class ClusterController {
     }
 
     private List<PlacementStep> placement(MetadataView view, SilentNodes silence) {
-        // each node reports its load once a second: one look at all new reports is enough
+        // each node reports its load every five seconds: one look at all new reports is enough
         int reports = view.topology().nodes().size();
         if (nothingToDo != null
                 && nothingToDo.index == view.index()

@@ -3,6 +3,10 @@
 /// Start with [dev.quorate.core.NodeCore]: its input is [dev.quorate.core.NodeInput], its output
 /// [dev.quorate.core.NodeEffect]. It owns the replicas, routes requests to them and applies group
 /// 0. May use every other package of this module except `lane`.
+///
+/// This is Multi-Raft: many groups share one event loop, one write-ahead log and coalesced
+/// heartbeats. Queues to the lanes use credit-based flow control, and excess load is refused by
+/// admission control.
 @NullMarked
 package dev.quorate.core;
 

@@ -2,6 +2,9 @@
 /// of group 0.
 ///
 /// Start with [dev.quorate.enrolment.JoinTokenPolicy]. May use `metadata` and `types`.
+///
+/// Joining uses one-time bootstrap tokens, and identity is public-key pinning. Keys rotate by
+/// overlap.
 @NullMarked
 package dev.quorate.enrolment;
 

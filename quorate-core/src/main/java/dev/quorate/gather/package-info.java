@@ -1,6 +1,9 @@
 /// The deciding parts of queries over many vShards: calls between nodes
 /// ([dev.quorate.gather.CallEndpoint]), the routing of vShards ([dev.quorate.gather.Gathering]),
 /// and budgets. `dev.quorate.node.query` has their threads.
+///
+/// This is scatter-gather. Each reply names the vShards that it covers, so a move can neither drop
+/// nor double a row.
 @NullMarked
 package dev.quorate.gather;
 

@@ -4,6 +4,9 @@
 /// Start with [dev.quorate.lane.LaneWorker]. The workers have neither threads nor clocks: a node
 /// calls them on its lane threads, the simulator at simulated times. Files, state machines and
 /// snapshots are behind interfaces of this package.
+///
+/// The journal uses group commit, and state machines apply asynchronously, each with a single
+/// writer.
 @NullMarked
 package dev.quorate.lane;
 

@@ -5,6 +5,9 @@
 /// [dev.quorate.metadata.MetadataState] (their effect), [dev.quorate.metadata.CacheApplier] (the
 /// caller) and [dev.quorate.metadata.MetadataView] (the result for readers). Depends on `types`
 /// only.
+///
+/// It is the control plane, as a replicated state machine that every node follows, not a separate
+/// service.
 @NullMarked
 package dev.quorate.metadata;
 

@@ -5,6 +5,9 @@
 /// [dev.quorate.placement.NodeSteps] (nodes that join or leave) and
 /// [dev.quorate.placement.Rebalancer] (vShards that change their group, by load and size). Depends
 /// on `types` and `metadata`.
+///
+/// It works as a level-triggered reconciler: it compares the desired placement with the reported
+/// one, and proposes the next step.
 @NullMarked
 package dev.quorate.placement;
 

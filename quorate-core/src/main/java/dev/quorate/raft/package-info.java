@@ -3,6 +3,10 @@
 /// Start with [dev.quorate.raft.Raft]: its input is [dev.quorate.raft.RaftInput], its output
 /// [dev.quorate.raft.RaftEffect]. Replicas exchange [dev.quorate.raft.RaftMessage]s. Depends on
 /// `types` only. `docs/consensus.md` describes the algorithm.
+///
+/// Raft with pre-vote, check-quorum, joint consensus, learners, leadership transfer, ReadIndex and
+/// leader leases. Unlike in the paper, entries carry a timestamp, idle groups stop their heartbeats
+/// (quiescence), and a replica that has lost data never votes again.
 @NullMarked
 package dev.quorate.raft;
 

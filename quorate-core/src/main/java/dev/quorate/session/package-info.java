@@ -2,7 +2,10 @@
 /// once and answered with its first result (thesis §6.3, rule R20). Start with
 /// [dev.quorate.session.SessionTable].
 ///
-/// Depends on `types` and `api`.
+/// [dev.quorate.session.GroupEntry] lists all entries that may be repeated.
+///
+/// These are idempotency keys with a deduplication table. Unlike the client sessions of the thesis,
+/// a result expires at a log time that its write names, and moves with its vShard.
 @NullMarked
 package dev.quorate.session;
 

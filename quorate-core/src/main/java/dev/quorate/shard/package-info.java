@@ -3,6 +3,10 @@
 /// [dev.quorate.shard.ShardChange].
 ///
 /// Depends on `types` and `api`.
+///
+/// A move is a live migration: bulk copy, catch-up, a short write freeze, and cut-over. Ownership
+/// epochs fence late steps. The source group's log alone decides the cut-over, so it needs no
+/// two-phase commit.
 @NullMarked
 package dev.quorate.shard;
 

@@ -3,6 +3,8 @@
 /// Start with [dev.quorate.wire.PeerMessage] (the messages) and [dev.quorate.wire.PeerCodec] (the
 /// format, described in `docs/formats/wire.md`); [dev.quorate.wire.SwimCodec] encodes the datagrams
 /// of the failure detector. May use `raft`, `swim`, `api` and `types`.
+///
+/// Frames are length-prefixed, and peers negotiate features in their handshake.
 @NullMarked
 package dev.quorate.wire;
 

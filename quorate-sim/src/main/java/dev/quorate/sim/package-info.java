@@ -2,6 +2,8 @@
 /// everything.
 ///
 /// Start with [dev.quorate.sim.Simulation]. It runs the production classes of core and storage.
+///
+/// This is deterministic simulation testing, with fault injection.
 @NullMarked
 package dev.quorate.sim;
 

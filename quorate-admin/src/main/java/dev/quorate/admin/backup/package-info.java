@@ -4,6 +4,9 @@
 /// Start with [dev.quorate.admin.backup.BackupJobs]; the cut is made by
 /// [dev.quorate.node.WholeState]. The archive is written by `ChangeArchive`, see
 /// `docs/adr/0028-point-in-time-restore.md`.
+///
+/// Together they give point-in-time recovery: base backups, and continuous archiving. The archive
+/// has changed rows, not log entries, so it can be restored into other groups.
 @NullMarked
 package dev.quorate.admin.backup;
 

@@ -3,6 +3,9 @@
 /// Start with [dev.quorate.kv.engine.Engine]. All groups of a node share one engine, each through a
 /// [dev.quorate.kv.engine.RowBuffer], which collects its writes and finds recent rows in a common
 /// cache. Depends on `types` only.
+///
+/// RocksDB runs without its own write-ahead log, because the Raft log is one. The buffer is a
+/// write-back cache.
 @NullMarked
 package dev.quorate.kv.engine;
 

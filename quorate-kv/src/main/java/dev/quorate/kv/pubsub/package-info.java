@@ -1,4 +1,6 @@
 /// Channels, subscribers and keyspace events.
+///
+/// Unlike in Redis, messages pass a group's log, and nodes fetch them by long polling.
 @NullMarked
 package dev.quorate.kv.pubsub;
 

@@ -1,4 +1,6 @@
 /// Taking, storing and fetching snapshots and saved states.
+///
+/// Unlike with Raft's InstallSnapshot, the follower pulls the data.
 @NullMarked
 package dev.quorate.node.snapshot;
 

@@ -1,6 +1,8 @@
 /// Starts and stops the subsystems of a node in order, and restarts those that fail.
 ///
 /// Start with [dev.quorate.node.supervision.Subsystems]. Depends on nothing of the project.
+///
+/// Restarts use exponential backoff.
 @NullMarked
 package dev.quorate.node.supervision;
 

@@ -1,4 +1,6 @@
 /// A link to a peer on any protocol: dialling, hello, frames and queues.
+///
+/// Redials use exponential backoff and a circuit breaker.
 @NullMarked
 package dev.quorate.transport.link;
 

@@ -147,7 +147,8 @@
             <phase>pre-integration-test</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeGroupIds>io.helidon</includeGroupIds>
+              <!-- and those of tables, whose API is compared, too -->
+              <includeGroupIds>io.helidon,org.apache.lucene,org.apache.datasketches,org.locationtech.jts,org.roaringbitmap</includeGroupIds>
               <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
             </configuration>
           </execution>
@@ -249,6 +250,18 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- for the tests of the API and the architecture; `./quorate` builds without tests and without tables -->
+      <id>tables-in-tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>quorate-query</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- target/quorate-VERSION.tar.gz and the Debian packages for Linux, and quorate-VERSION.zip for
            all systems; equal sources give equal bytes -->

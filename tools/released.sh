@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: tools/released.sh COMMIT
 # Builds a release from git history, unless it is built already, and prints its directory:
-#   program.jar    the library, the test kit and the `quorate` command, without third-party libraries
+#   program.jar    the library, tables, the test kit and the `quorate` command, without third-party libraries
 #   examples.jar   the examples, compiled against program.jar
 #   examples.zip   their sources
 # Tests call this in `mvn verify`, whose third-party libraries it compiles against.
@@ -48,9 +48,7 @@ pack() { # NAME MODULE...: compiles those of the modules that the release has in
         -cp "$classpath" -d "$classes" "@$work/sources" >&2
     "$jdk/bin/jar" --create --no-compress --file "$partial/$name.jar" -C "$classes" .
 }
-pack program quorate-{core,storage,transport,node,lua,kv,admin,sim,app}
-# the program has no tables
-rm -rf "$work"/examples/src/main/java/dev/quorate/examples/{demo,manual/QueryExamples.java}
+pack program quorate-{core,storage,transport,node,lua,kv,admin,sim,query,app}
 pack examples examples
 "$jdk/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C "$work/examples/src/main/java" .
 # a rename, so that an interrupted build is never reused

@@ -11,6 +11,7 @@ import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.health.BackupProblems;
 import dev.quorate.node.health.HealthReport;
 import dev.quorate.node.health.ProblemList;
@@ -59,7 +60,7 @@ final class Reports {
         ClusterView view = quorate.view();
         NodeStatus status = quorate.status();
         Lifecycle lifecycle = status.lifecycle();
-        RestoreState restore = quorate.restore().incomplete();
+        RestoreState restore = StateRestore.of(quorate).incomplete();
         String hung = quorate.health().whyHung();
         return new ClusterInfo(
                 view.cluster().toString(),

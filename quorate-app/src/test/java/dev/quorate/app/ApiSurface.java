@@ -5,10 +5,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Defines the API: the classes that applications may use, and that later versions must keep.
@@ -30,6 +32,18 @@ final class ApiSurface {
                     "sim.ServiceSimulation",
                     "sim.StateMachineContract",
                     "transport.JoinToken");
+
+    /// What the manuals teach since cluster version 4 in packages that are not API as a whole, or
+    /// whose jars have no descriptor: appliers of metadata, recovery from Java, the reading of a
+    /// replaced state, and tables.
+    private static final Pattern TAUGHT_SINCE_V4 =
+            Pattern.compile(
+                    "(metadata\\.(CacheApplier|CatalogChange|CatalogHistory"
+                            + "|CommittedEntry|DescriptorId|Founding|MetadataApplier"
+                            + "|MetadataCache|MetadataEntry|MetadataState|MetadataView"
+                            + "|MigrationChange|RoutingChange|TopologyChange)"
+                            + "|node\\.recovery\\.(ClusterRecovery|StoppedMachines)"
+                            + "|kv\\.command\\.(QueryCodec|KvQuery\\$Get)|tables\\..*)(\\$.*)?");
 
     /// Public only for Quorate's other packages, and `@hidden` in Javadoc.
     private static final Set<String> HIDDEN =
@@ -57,8 +71,16 @@ final class ApiSurface {
     }
 
     /// The names of the API's own classes and of those that their signatures name.
-    static List<String> promised(JavaClasses build) {
-        return declared(build)
+    static List<String> promised(JavaClasses build, int clusterVersion) {
+        Stream<JavaClass> taught =
+                build.stream()
+                        .filter(type ->
+                                clusterVersion >= ClusterVersion.V4
+                                        && isOurs(type)
+                                        && isReachable(type))
+                        .filter(type ->
+                                TAUGHT_SINCE_V4.matcher(shortName(type.getName())).matches());
+        return Stream.concat(declared(build), taught)
                 .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
                 .map(JavaClass::getName)
                 // only a hidden method names it, and its released form holds a class of Helidon
@@ -97,6 +119,11 @@ final class ApiSurface {
                         .orElseGet(() ->
                                 PACKAGES.contains(shortName(type.getPackageName()))
                                         || CLASSES.contains(shortName(type.getName())));
+    }
+
+    private static boolean isReachable(JavaClass type) {
+        return isVisible(type)
+                && type.getEnclosingClass().map(ApiSurface::isReachable).orElse(true);
     }
 
     private static boolean isOurs(JavaClass type) {

@@ -14,14 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// Allowed dependencies between modules and packages.
 class ArchitectureTest {
@@ -66,6 +69,48 @@ class ArchitectureTest {
                     "Quorate names transaction.TransactionStatus",
                     "ReplicatedGroup names read.GroupQuery",
                     "StateRestore names backup.MetadataRestore");
+
+    /// A root package, and those below it that it both uses and is used by.
+    record Cycle(String root, String below, String reason) {
+        Stream<String> packages() {
+            return Stream.concat(
+                    Stream.of(root), Stream.of(below.split(" ")).map(name -> root + "." + name));
+        }
+    }
+
+    /// Do not add to them.
+    private static final List<Cycle> CYCLES =
+            List.of(
+                    new Cycle(
+                            "node",
+                            "call coordination health liveness memory peer query runtime"
+                                    + " supervision transaction",
+                            "Quorate assembles the parts, which use released types beside it, such"
+                                    + " as Scheduler and the exceptions"),
+                    new Cycle(
+                            "transport",
+                            "bulk link quic tcp tls",
+                            "the released Links and NodeIdentity create their implementations"),
+                    new Cycle(
+                            "sim",
+                            "cluster invariant operator workload world",
+                            "the released test kit runs the parts, which use the Prng and Violation"
+                                    + " that its signatures name"),
+                    new Cycle(
+                            "metadata",
+                            "codec rules",
+                            "the released MetadataState applies and encodes the entries of its own"
+                                    + " package"),
+                    new Cycle(
+                            "storage",
+                            "journal",
+                            "Journal is the facade of its parts, which use the released"
+                                    + " JournalOptions beside it"),
+                    new Cycle(
+                            "app",
+                            "cli",
+                            "scripts and packages start Main, whose subcommands start the node"
+                                    + " beside the released AdminInterface"));
 
     @Test
     void classesOfAllModulesAreFound() {
@@ -165,13 +210,39 @@ class ArchitectureTest {
                 .check(ALL);
     }
 
+    @Test
+    void onlyTheListedPackagesAreInCycles() {
+        Map<String, Set<String>> reached = new TreeMap<>();
+        for (JavaClass type : ALL) {
+            String own = type.getPackageName();
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(use -> use.getTargetClass().getBaseComponentType().getPackageName())
+                    .filter(used -> used.startsWith("dev.quorate.") && !used.equals(own))
+                    .map(ApiSurface::shortName)
+                    .forEach(
+                            reached.computeIfAbsent(ApiSurface.shortName(own), _ -> new TreeSet<>())
+                                    ::add);
+        }
+        // the transitive closure, by Warshall's algorithm
+        reached.forEach((via, further) ->
+                reached.values().stream()
+                        .filter(used -> used.contains(via))
+                        .forEach(used -> used.addAll(List.copyOf(further))));
+
+        assertThat(reached).containsKeys("raft", "node", "lua.vm", "tables.store");
+        assertThat(reached.keySet())
+                .filteredOn(name -> reached.get(name).contains(name))
+                .containsExactlyInAnyOrderElementsOf(
+                        CYCLES.stream().flatMap(Cycle::packages).toList());
+    }
+
+    /// Each listed cycle passes its root package, so the packages below that are layered.
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "transport", "node", "admin", "lua", "kv", "sim", "app"})
-    void packagesHaveNoCycles(String module) {
-        slices().matching("dev.quorate." + module + ".(**)")
+    @FieldSource("CYCLES")
+    void noCycleAvoidsTheRoot(Cycle cycle) {
+        slices().matching("dev.quorate." + cycle.root() + ".(**)")
                 .should()
                 .beFreeOfCycles()
-                .allowEmptyShould(true)
                 .check(ALL);
     }
 

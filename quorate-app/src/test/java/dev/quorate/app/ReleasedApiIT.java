@@ -3,7 +3,9 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.sim.ServiceSimulation;
+import dev.quorate.tables.relation.Relation;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -49,7 +51,7 @@ class ReleasedApiIT {
     @EnumSource
     void japicmpFindsNoIncompatibleChange(ReleasedVersion version) throws Exception {
         ReleasedProgram release = version.program();
-        List<String> promised = promised(release);
+        List<String> promised = promised(version);
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
@@ -86,7 +88,7 @@ class ReleasedApiIT {
         try (URLClassLoader released =
                 new URLClassLoader(
                         jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            for (String name : promised(release)) {
+            for (String name : promised(version)) {
                 List<String> shape = shape(released.loadClass(name));
                 try {
                     softly.assertThat(shape(getClass().getClassLoader().loadClass(name)))
@@ -159,25 +161,28 @@ class ReleasedApiIT {
         }
     }
 
-    private static List<String> promised(ReleasedProgram release) throws IOException {
-        try (JarFile jar = new JarFile(release.jar().toFile())) {
-            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar));
+    private static List<String> promised(ReleasedVersion version) throws IOException {
+        try (JarFile jar = new JarFile(version.program().jar().toFile())) {
+            List<String> promised =
+                    ApiSurface.promised(
+                            new ClassFileImporter().importJar(jar), version.clusterVersion());
             assertThat(promised)
                     .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach");
+            if (version == ReleasedVersion.THIRD) {
+                assertThat(promised)
+                        .contains(Relation.class.getName(), MetadataApplier.class.getName());
+            }
             return promised;
         }
     }
 
-    /// The packaged program and the test kit.
+    /// The packaged program, the test kit, and tables with their libraries.
     private static List<Path> currentJars() throws Exception {
         List<Path> jars = new ArrayList<>(ReleasedProgram.currentJars());
-        jars.add(
-                Path.of(
-                        ServiceSimulation.class
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI()));
+        for (Class<?> one : List.of(ServiceSimulation.class, Relation.class)) {
+            jars.add(Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI()));
+        }
+        jars.addAll(ReleasedProgram.otherLibraries());
         return jars;
     }
 

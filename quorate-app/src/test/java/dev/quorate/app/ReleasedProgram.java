@@ -49,10 +49,15 @@ final class ReleasedProgram {
     List<Path> classPath() throws IOException {
         List<Path> jars = new ArrayList<>(List.of(jar()));
         currentJars().stream().filter(jar -> !isOwn(jar)).forEach(jars::add);
-        try (Stream<Path> former = Files.list(Path.of("target", "released-lib").toAbsolutePath())) {
-            former.sorted().forEach(jars::add);
-        }
+        jars.addAll(otherLibraries());
         return jars;
+    }
+
+    /// Libraries that the current program lacks: those of earlier releases, and of tables.
+    static List<Path> otherLibraries() throws IOException {
+        try (Stream<Path> jars = Files.list(Path.of("target", "released-lib").toAbsolutePath())) {
+            return jars.sorted().toList();
+        }
     }
 
     /// Runs a command of `quorate`, which must succeed.

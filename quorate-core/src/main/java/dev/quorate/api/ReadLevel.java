@@ -42,5 +42,8 @@ public sealed interface ReadLevel {
     /// ([StateMachine#keepsVersions()]); others refuse. A repeated read returns the same answer.
     ///
     /// @param atMicros log time, in microseconds since the epoch
+    /// @deprecated The store, services and tables keep no versions, and refuse it.
+    ///   `Quorate.snapshot` reads all groups at one moment.
+    @Deprecated
     record Snapshot(long atMicros) implements ReadLevel {}
 }

@@ -153,6 +153,9 @@ public interface StateMachine extends AutoCloseable {
     }
 
     /// Whether queries may ask for the state at an earlier log time ([ReadLevel.Snapshot]).
+    ///
+    /// @deprecated Together with that level. Implement [Viewable] for reads of an earlier state.
+    @Deprecated
     default boolean keepsVersions() {
         return false;
     }

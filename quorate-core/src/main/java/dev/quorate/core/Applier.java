@@ -67,6 +67,7 @@ interface Applier {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public void query(GroupReplica group, Request request, long asOfMicros) {
             turn.emit(
                     new NodeEffect.Query(

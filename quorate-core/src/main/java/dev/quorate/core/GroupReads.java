@@ -56,6 +56,7 @@ final class GroupReads {
     /// Answers from the state applied here, if the read level allows that.
     ///
     /// @return false if the leader or a quorum must be asked first
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     boolean answersAtOnce(Request request) {
         usedUntilNanos = turn.now().nanos() + IN_USE_NANOS;
         return switch (request.level()) {
@@ -71,6 +72,7 @@ final class GroupReads {
     }
 
     /// The read may be answered from any state that has applied `index`.
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     void ready(Request request, long index, boolean onLease) {
         request.position(new LogPosition(raft.term(), index), 0);
         mayHold = true;

@@ -149,6 +149,7 @@ public record QueryRequest(
         };
     }
 
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static void writeRead(BytesWriter out, Read read) {
         out.i32(read.groups().size());
         read.groups()

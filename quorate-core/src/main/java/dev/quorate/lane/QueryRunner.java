@@ -142,6 +142,7 @@ final class QueryRunner {
     }
 
     /// @return false if the machine has no answer yet
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private boolean answer(Query query, OpenMachine open, long wallMicros, boolean isRepeated) {
         if (query.asOfMicros() != Long.MAX_VALUE && !open.machine().keepsVersions()) {
             refuse(query, Code.UNSUPPORTED, "its state machine keeps no versions");

@@ -23,6 +23,8 @@ public final class MetadataCache {
     private volatile MetadataState state = MetadataState.EMPTY;
     private final Deque<Recorded<TopologyChange>> topologyHistory = new ArrayDeque<>();
     private final Deque<Recorded<RoutingChange>> routingHistory = new ArrayDeque<>();
+
+    @SuppressWarnings("deprecation") // released leader hints keep working
     private final Map<GroupId, LeaderHint> hints = new HashMap<>();
 
     /// Creates an empty cache.
@@ -59,6 +61,10 @@ public final class MetadataCache {
     }
 
     /// The probable leader of the group; null if none is known or it is no longer a member.
+    ///
+    /// @deprecated Group 0 records no elections, and a snapshot has no hints, so they are mostly
+    ///   missing or old. `Quorate.routing()` has the leaders.
+    @Deprecated
     public @Nullable LeaderHint leaderHint(GroupId group) {
         LeaderHint hint = hints.get(group);
         return hint != null && mayLead(group, hint.leader()) ? hint : null;
@@ -67,6 +73,9 @@ public final class MetadataCache {
     /// Stores a leader hint, unless one of a newer term is known or the node is not a member.
     ///
     /// @param term the leader's Raft term; 0 when unknown
+    /// @deprecated Group 0 records no elections, and a snapshot has no hints, so they are mostly
+    ///   missing or old. `Quorate.routing()` has the leaders.
+    @Deprecated
     public void offerLeader(GroupId group, NodeId leader, long term) {
         LeaderHint known = leaderHint(group);
         if (mayLead(group, leader) && (known == null || term >= known.term())) {
@@ -75,6 +84,10 @@ public final class MetadataCache {
     }
 
     /// Removes all hints at the node, because it seems to be unreachable.
+    ///
+    /// @deprecated Group 0 records no elections, and a snapshot has no hints, so they are mostly
+    ///   missing or old. `Quorate.routing()` has the leaders.
+    @Deprecated
     public void forgetLeader(NodeId leader) {
         hints.values().removeIf(hint -> hint.leader().equals(leader));
     }
@@ -141,6 +154,7 @@ public final class MetadataCache {
         }
     }
 
+    @SuppressWarnings("deprecation") // released leader hints keep working
     private void hint(RoutingChange change) {
         switch (change) {
             case RoutingChange.ReassignVShard reassign ->

@@ -49,10 +49,6 @@ final class Suspicion {
         startNanos += nanos;
     }
 
-    NodeId firstAccuser() {
-        return accusers.getFirst();
-    }
-
     long deadlineNanos() {
         return startNanos + timeoutNanos(accusers.size() - 1, expected, minNanos, maxNanos);
     }

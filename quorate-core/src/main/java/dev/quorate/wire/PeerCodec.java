@@ -429,6 +429,7 @@ public final class PeerCodec {
                 in.bytes("payload"));
     }
 
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static void putLevel(ReadLevel level, ByteBuffer target) {
         switch (level) {
             case ReadLevel.Linearizable() -> target.put((byte) 1).putLong(0);
@@ -439,6 +440,7 @@ public final class PeerCodec {
         }
     }
 
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static ReadLevel level(FrameReader in) {
         int number = in.u8("read level");
         long micros = in.u63("microseconds");

@@ -1,17 +1,22 @@
 package dev.quorate.arch;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +25,38 @@ class CorePurityTest {
     private static final JavaClasses CORE =
             new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                    // used by tests only
-                    .withImportOption(location -> !location.contains("/dev/quorate/fuzz/"))
+                    // the class path may have other modules, too
+                    .withImportOption(location -> location.contains("/quorate-core/"))
                     .importPackages("dev.quorate");
+
+    /// Every package of the core, and those that it may use besides `types`.
+    private static final String LAYERS =
+            """
+            types:
+            boundary:
+            raft:
+            swim:
+            relay:
+            api: boundary
+            service: api boundary
+            metadata: api
+            shard: api
+            transaction: api
+            query: api service
+            read: api transaction
+            check: api metadata raft
+            placement: metadata
+            enrolment: api metadata
+            coordination: api metadata
+            feed: metadata
+            session: api check raft read shard transaction
+            gather: api query
+            wire: api check metadata placement raft swim transaction
+            core: api check metadata placement raft read session shard swim transaction wire
+            backup: api metadata read session shard
+            lane: api backup boundary check core gather query raft read session shard transaction
+            recovery: api backup core metadata raft session shard transaction
+            """;
 
     @Test
     void coreClassesAreFound() {
@@ -73,103 +107,25 @@ class CorePurityTest {
 
     @Test
     void packagesDependOnlyOnThoseBelow() {
-        layeredArchitecture()
-                .consideringOnlyDependenciesInLayers()
-                .withOptionalLayers(true)
-                .layer("types")
-                .definedBy("dev.quorate.types..")
-                .layer("raft")
-                .definedBy("dev.quorate.raft..")
-                .layer("swim")
-                .definedBy("dev.quorate.swim..")
-                .layer("metadata")
-                .definedBy("dev.quorate.metadata..")
-                .layer("feed")
-                .definedBy("dev.quorate.feed..")
-                .layer("placement")
-                .definedBy("dev.quorate.placement..")
-                .layer("enrolment")
-                .definedBy("dev.quorate.enrolment..")
-                .layer("coordination")
-                .definedBy("dev.quorate.coordination..")
-                .layer("check")
-                .definedBy("dev.quorate.check..")
-                .layer("session")
-                .definedBy("dev.quorate.session..")
-                .layer("transaction")
-                .definedBy("dev.quorate.transaction..")
-                .layer("shard")
-                .definedBy("dev.quorate.shard..")
-                .layer("api")
-                .definedBy("dev.quorate.api..")
-                .layer("service")
-                .definedBy("dev.quorate.service..")
-                .layer("wire")
-                .definedBy("dev.quorate.wire..")
-                .layer("core")
-                .definedBy("dev.quorate.core..")
-                .layer("lane")
-                .definedBy("dev.quorate.lane..")
-                .layer("recovery")
-                .definedBy("dev.quorate.recovery..")
-                .layer("backup")
-                .definedBy("dev.quorate.backup..")
-                .whereLayer("backup")
-                .mayOnlyBeAccessedByLayers("core", "lane", "recovery")
-                .whereLayer("recovery")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("lane")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("service")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("core")
-                .mayOnlyBeAccessedByLayers("lane", "recovery")
-                .whereLayer("coordination")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("enrolment")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("wire")
-                .mayOnlyBeAccessedByLayers("core")
-                .whereLayer("api")
-                .mayOnlyBeAccessedByLayers(
-                        "transaction",
-                        "backup",
-                        "coordination",
-                        "recovery",
-                        "metadata",
-                        "enrolment",
-                        "shard",
-                        "check",
-                        "session",
-                        "service",
-                        "wire",
-                        "core",
-                        "lane")
-                .whereLayer("transaction")
-                .mayOnlyBeAccessedByLayers("session", "service", "wire", "core", "lane", "recovery")
-                .whereLayer("shard")
-                .mayOnlyBeAccessedByLayers("backup", "session", "core", "lane", "recovery")
-                .whereLayer("placement")
-                .mayOnlyBeAccessedByLayers("wire", "core")
-                .whereLayer("metadata")
-                .mayOnlyBeAccessedByLayers(
-                        "backup",
-                        "coordination",
-                        "feed",
-                        "placement",
-                        "enrolment",
-                        "check",
-                        "wire",
-                        "core",
-                        "recovery")
-                .whereLayer("check")
-                .mayOnlyBeAccessedByLayers("session", "wire", "core", "lane")
-                .whereLayer("session")
-                .mayOnlyBeAccessedByLayers("backup", "core", "lane", "recovery")
-                .whereLayer("raft")
-                .mayOnlyBeAccessedByLayers("check", "session", "wire", "core", "lane", "recovery")
-                .whereLayer("swim")
-                .mayOnlyBeAccessedByLayers("wire", "core")
-                .check(CORE);
+        Map<String, List<String>> allowed = new TreeMap<>();
+        LAYERS.lines()
+                .map(line -> List.of(line.split(":? +|:$")))
+                .forEach(words -> allowed.put(words.getFirst(), words));
+        Set<String> violations = new TreeSet<>();
+        for (JavaClass type : CORE) {
+            List<String> usable = allowed.get(layerOf(type));
+            assertThat(usable).as("the layer of %s", type.getName()).isNotNull();
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(use -> use.getTargetClass().getBaseComponentType())
+                    .filter(used -> used.getName().startsWith("dev.quorate."))
+                    .map(CorePurityTest::layerOf)
+                    .filter(used -> !used.equals("types") && !usable.contains(used))
+                    .forEach(used -> violations.add(type.getName() + " uses " + used));
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    private static String layerOf(JavaClass type) {
+        return type.getName().split("\\.", -1)[2];
     }
 }

@@ -236,6 +236,7 @@ final class HarnessNode implements LogStore, ReplicaList, MetadataStore {
 
         /// Answers with the newest state whatever log time is requested.
         @Override
+        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public boolean keepsVersions() {
             return true;
         }

@@ -136,6 +136,7 @@ class RequestsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     void aSnapshotReadWaitsForItsLogTime() {
         // given
         cluster.runUntilLed();

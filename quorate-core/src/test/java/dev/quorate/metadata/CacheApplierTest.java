@@ -209,6 +209,7 @@ class CacheApplierTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // released leader hints keep working
     void reassignOffersTheLeaseholderButNeverOverridesANewerTerm() {
         // given
         cache.install(founded(3, 2, 3));
@@ -226,6 +227,7 @@ class CacheApplierTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // released leader hints keep working
     void leadershipTransferRecordsTheNewLeader() {
         // given
         cache.install(founded(3, 2, 3));
@@ -242,6 +244,7 @@ class CacheApplierTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // released leader hints keep working
     void removeMemberClearsOnlyAMatchingHint() {
         // given
         cache.install(founded(3, 2, 3));
@@ -258,6 +261,7 @@ class CacheApplierTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // released leader hints keep working
     void hintsNameOnlyNodesOfTheGroup() {
         // given
         cache.install(applied(founded(3, 1, 3), new TopologyChange.Join(learner(9))));

@@ -576,6 +576,7 @@ final class NodeParts {
         subsystems.stopAll();
     }
 
+    @SuppressWarnings("deprecation") // deprecated for applications only
     private void updateHealth() {
         loadMeter.report(view.view(), machines, journalForces, mailbox);
         links.journalReached(journal.end());

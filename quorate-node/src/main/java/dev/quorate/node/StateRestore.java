@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// any node can continue or cancel an interrupted restore.
 ///
 /// Methods block; meant for virtual threads. Thread-safe.
+///
+/// @hidden
 public final class StateRestore {
     private static final Duration STEP = Duration.ofSeconds(60);
 
@@ -50,6 +52,11 @@ public final class StateRestore {
         this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
         this.state = state;
+    }
+
+    /// The instance of a node, for Quorate's own backups.
+    public static StateRestore of(Quorate node) {
+        return node.newStateRestore();
     }
 
     /// Begins to load a backup into all vShards. Their clients wait until [#load] has ended.

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One moment of the state of all groups together, for a backup. Methods block; meant for virtual
 /// threads. Thread-safe.
+///
+/// @hidden
 public final class WholeState {
     private static final Duration REQUEST = Duration.ofSeconds(2);
     private static final String UNAVAILABLE =
@@ -39,6 +41,11 @@ public final class WholeState {
         changes = new ShardChangeSender(gateway);
         this.zero = zero;
         scheduler = gateway.scheduler();
+    }
+
+    /// The instance of a node, for Quorate's own backups.
+    public static WholeState of(Quorate node) {
+        return node.newWholeState();
     }
 
     /// The moment could not be held, or a state could not be loaded; the message says why.

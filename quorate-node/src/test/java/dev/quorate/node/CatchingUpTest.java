@@ -210,6 +210,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     void anAnswerSaysWhatItIs() {
         trio.write(1, GROUP, "k=1");
         int leader = trio.leaderOf(GROUP, 1);

@@ -91,6 +91,7 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
     }
 
     @Override
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     public boolean keepsVersions() {
         return true;
     }

@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
@@ -360,7 +361,7 @@ public final class BackupJobs implements AutoCloseable {
     public void cancelRestore() {
         boolean wasRunning = cancel("restore");
         try {
-            if (!node.restore().cancel() && !wasRunning) {
+            if (!StateRestore.of(node).cancel() && !wasRunning) {
                 throw new IllegalArgumentException("No restore is incomplete.");
             }
         } catch (WholeState.Failed failed) {

@@ -38,7 +38,8 @@ final class BackupLoader {
         counters.requireWanted();
         counters.keys(content.keys());
         BackupManifest manifest = source.manifest(content);
-        ClusterImport target = ClusterImport.begin(node.restore(), groups, content.id(), manifest);
+        ClusterImport target =
+                ClusterImport.begin(StateRestore.of(node), groups, content.id(), manifest);
         String users = restoreUsers(source.users(content), target.number());
         for (List<VShardId> round : manifest.rounds()) {
             VShardWorkers.forAll(
@@ -75,7 +76,7 @@ final class BackupLoader {
         source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
-        StateRestore restore = node.restore();
+        StateRestore restore = StateRestore.of(node);
         SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);

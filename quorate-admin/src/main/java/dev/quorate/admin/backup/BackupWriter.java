@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.node.Quorate;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.Bytes;
@@ -65,7 +66,7 @@ final class BackupWriter {
             try {
                 return writeOnce(target, earlier);
             } catch (WholeState.Failed failed) {
-                if (attempt == ATTEMPTS || node.restore().incomplete() != null) {
+                if (attempt == ATTEMPTS || StateRestore.of(node).incomplete() != null) {
                     throw failed;
                 }
                 pause(attempt, failed);

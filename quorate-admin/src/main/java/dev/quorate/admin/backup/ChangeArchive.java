@@ -283,7 +283,7 @@ final class ChangeArchive implements AutoCloseable {
 
     private void writeForCluster(DirectoryClaim claim) throws IOException, InterruptedException {
         BackupDirectory.requireTarget(backups, node.view().cluster());
-        MetadataView view = node.wholeState().confirmed();
+        MetadataView view = WholeState.of(node).confirmed();
         if (!ArchiveSettings.isOn(view, id)) {
             // the last writer has released the claim because the archive was stopped
             synchronized (this) {
@@ -329,7 +329,8 @@ final class ChangeArchive implements AutoCloseable {
         // changes of users while no node wrote count from now on
         out.writeUsers(
                 new ChangeReader.UsersChange(
-                        node.wholeState().nowMicros(), SavedUsers.of(node.settings().all().now())));
+                        WholeState.of(node).nowMicros(),
+                        SavedUsers.of(node.settings().all().now())));
         Latest found = latestOf(out.position());
         synchronized (this) {
             latest = found;
@@ -416,7 +417,7 @@ final class ChangeArchive implements AutoCloseable {
                 // the next round repeats it
             }
         }
-        return node.wholeState().nowMicros() - round.untilMicros() > LAG_MICROS_MAX
+        return WholeState.of(node).nowMicros() - round.untilMicros() > LAG_MICROS_MAX
                 ? "a group accepts no writes, or a transaction holds its locks: see `quorate"
                         + " health` and `quorate transactions`"
                 : "";
@@ -429,7 +430,8 @@ final class ChangeArchive implements AutoCloseable {
                     SavedUsers users = SavedUsers.of(after);
                     if (!users.equals(SavedUsers.of(before))) {
                         var change =
-                                new ChangeReader.UsersChange(node.wholeState().nowMicros(), users);
+                                new ChangeReader.UsersChange(
+                                        WholeState.of(node).nowMicros(), users);
                         while (!changes.offerLast(change)) {
                             changes.pollLast();
                         }

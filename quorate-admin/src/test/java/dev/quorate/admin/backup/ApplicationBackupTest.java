@@ -10,6 +10,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.node.recovery.StoppedMachines;
@@ -89,7 +90,7 @@ class ApplicationBackupTest {
         try (Quorate node = single("other", Services.of(TEXTS))) {
             node.catalog().propose(new byte[] {2});
             assertThat(run(node, BackupJobs::restore)).contains("another catalog");
-            assertThat(node.restore().incomplete()).isNull();
+            assertThat(StateRestore.of(node).incomplete()).isNull();
         }
         try (Quorate node = single("new", Services.of(TEXTS))) {
             assertThat(node.sequences().next("ids")).isEqualTo(1);

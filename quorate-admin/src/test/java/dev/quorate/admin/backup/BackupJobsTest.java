@@ -16,6 +16,7 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.StateRestore;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -150,15 +151,15 @@ class BackupJobsTest {
                 Quorate node = Quorate.startSingle(directory.resolve("node2"), machines)) {
             BackupDirectory files = new BackupDirectory(latest(backup));
             BackupDirectory.Content content = files.verified();
-            long number = node.restore().begin(content.id(), _ -> {});
+            long number = StateRestore.of(node).begin(content.id(), _ -> {});
             VShardId loaded = vshard(Bytes.utf8("other"));
             try (var in = files.open(content, loaded)) {
                 Bytes piece = in.next();
                 assertThat(piece).isNotNull();
-                node.restore().load(number, loaded, List.of(piece), content.stampMicros());
+                StateRestore.of(node).load(number, loaded, List.of(piece), content.stampMicros());
             }
             assertThat(exists(node, Bytes.utf8("other"))).isTrue();
-            assertThatThrownBy(() -> node.restore().begin("another", _ -> {}))
+            assertThatThrownBy(() -> StateRestore.of(node).begin("another", _ -> {}))
                     .hasMessageContaining("the restore of backup " + content.id());
 
             BackupJobs jobs = jobs(node);
@@ -247,7 +248,7 @@ class BackupJobsTest {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
             BackupJobs jobs = jobs(node);
-            node.restore().begin("interrupted", _ -> {});
+            StateRestore.of(node).begin("interrupted", _ -> {});
 
             jobs.backup(backups);
             assertThat(ended(jobs).sentence())

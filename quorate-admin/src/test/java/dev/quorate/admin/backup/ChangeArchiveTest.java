@@ -19,6 +19,7 @@ import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
@@ -264,7 +265,7 @@ class ChangeArchiveTest {
                             new ArchiveClient(node),
                             node.view().self(),
                             new ReplicaFollower.Bounds(100_000, Duration.ZERO),
-                            ArchiveSettings.lineage(node.wholeState().view()),
+                            ArchiveSettings.lineage(WholeState.of(node).view()),
                             0);
             assertThat(follower.round().changes()).isEmpty();
             set(node, KEY, "x".repeat(40_000));

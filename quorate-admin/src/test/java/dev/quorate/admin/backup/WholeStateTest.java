@@ -45,7 +45,7 @@ class WholeStateTest {
                             .ignoreException(WholeState.Failed.class)
                             .until(
                                     () ->
-                                            node.wholeState()
+                                            WholeState.of(node)
                                                     .atOneMoment(
                                                             LIMIT,
                                                             _ ->
@@ -79,7 +79,7 @@ class WholeStateTest {
     void aPauseThatEndedByItselfIsAFailure() {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory, machines)) {
-            WholeState state = node.wholeState();
+            WholeState state = WholeState.of(node);
             assertThatThrownBy(() ->
                             state.atOneMoment(
                                     Duration.ofMillis(300),

@@ -242,6 +242,7 @@ class MigrationRulesTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // released leader hints keep working
     void theLeaderHintIsRestored() {
         // given a cache with node 2 as the leader of group 1
         MetadataCache cache = new MetadataCache();

@@ -36,7 +36,7 @@ public final class ArchiveClient {
 
     /// Creates a client on a running node.
     public ArchiveClient(Quorate node) {
-        this(node.wholeState(), node::group, node.scheduler());
+        this(WholeState.of(node), node::group, node.scheduler());
     }
 
     /// Sends a command of the archive to groups.

@@ -53,7 +53,7 @@ public final class ClusterExport {
 
     /// Creates an export through a running node.
     public ClusterExport(Quorate node) {
-        this(node.wholeState(), node::group, node.scheduler());
+        this(WholeState.of(node), node::group, node.scheduler());
     }
 
     /// The [formats][dev.quorate.api.ShardedStateMachine#backupFormats] of the cluster's machines.

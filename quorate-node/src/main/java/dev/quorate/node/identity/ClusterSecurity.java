@@ -78,6 +78,9 @@ public final class ClusterSecurity implements AutoCloseable {
     /// Starts the enrolment listener and the renewal of certificates.
     ///
     /// @throws java.io.UncheckedIOException if the listener's address cannot be bound
+    /// @deprecated Only the node itself calls this.
+    /// @hidden
+    @Deprecated
     public static ClusterSecurity start(
             Settings settings,
             LiveIdentity identity,
@@ -104,12 +107,20 @@ public final class ClusterSecurity implements AutoCloseable {
 
     /// The identity with a new certificate of the same authority, for a node that restarts with an
     /// expired one; null if this node does not have the authority's key.
+    ///
+    /// @deprecated Only the node itself calls this.
+    /// @hidden
+    @Deprecated
     public static @Nullable NodeIdentity renewedAlone(
             NodeIdentity expired, IssuerStore issuers, Duration validity) {
         return RenewerParts.renewedAlone(expired, issuers, Instant.now(), validity);
     }
 
     /// Triggers a check because group 0 or a link has changed. Does not block.
+    ///
+    /// @deprecated Only the node itself calls this.
+    /// @hidden
+    @Deprecated
     public void nudge() {
         renewer.nudge();
     }

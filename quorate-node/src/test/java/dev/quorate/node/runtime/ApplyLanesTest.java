@@ -1,6 +1,5 @@
 package dev.quorate.node.runtime;
 
-import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.GoneBack;
@@ -34,6 +33,7 @@ import dev.quorate.node.Registers;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.KeptResults;
 import dev.quorate.session.SessionCommand;
@@ -332,6 +332,7 @@ class ApplyLanesTest {
     /// Knows what was at any time.
     private static final class Historian extends Registers {
         @Override
+        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public boolean keepsVersions() {
             return true;
         }

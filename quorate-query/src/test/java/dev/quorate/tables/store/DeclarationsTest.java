@@ -9,6 +9,7 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.query.GatherOperation;
@@ -344,7 +345,10 @@ class DeclarationsTest {
                     .contains("cluster version 5");
             ClusterImport restore =
                     ClusterImport.begin(
-                            target.restore(), new ClusterExport(target), "backup", cut.manifest());
+                            StateRestore.of(target),
+                            new ClusterExport(target),
+                            "backup",
+                            cut.manifest());
             VShardId.all().parallelStream()
                     .forEach(vshard ->
                             restore.load(

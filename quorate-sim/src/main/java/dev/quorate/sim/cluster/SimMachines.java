@@ -1,8 +1,5 @@
 package dev.quorate.sim.cluster;
 
-import java.util.stream.Stream;
-import dev.quorate.read.HeldViews;
-import java.util.ArrayList;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.ShardedStateMachine;
@@ -14,6 +11,7 @@ import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
@@ -21,9 +19,11 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state machines of one node, with the faults of a storage engine: it may find the disk full,
@@ -197,6 +197,7 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public boolean keepsVersions() {
             return machine.keepsVersions();
         }

@@ -66,6 +66,7 @@ final class ListWorkload {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public void answered(NodeId by, Outcome.Applied how) {
             if (level == null) {
                 int length = (int) RegisterState.number(how.result());

@@ -309,6 +309,7 @@ public final class RequestClient implements SimNode.Clients {
     }
 
     /// Checks that the answer keeps the requested guarantees.
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private void requireServed(NodeId node, Attempt attempt, Outcome.Applied done) {
         ReadLevel level = attempt.request.level();
         boolean fits =

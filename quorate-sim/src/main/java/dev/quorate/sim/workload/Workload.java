@@ -124,6 +124,7 @@ public final class Workload implements SimWorkload {
     }
 
     /// A log time within the last three seconds or slightly in the future.
+    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private ReadLevel moment() {
         long nowMicros = SimClock.trueMicros(world.nowNanos());
         return new ReadLevel.Snapshot(nowMicros + random.nextLong(-3_000_000L, 300_000L));

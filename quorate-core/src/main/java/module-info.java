@@ -25,7 +25,8 @@ module dev.quorate.core {
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.enrolment to
-            dev.quorate.node;
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.feed to
             dev.quorate.node,
             dev.quorate.sim;

@@ -1,7 +1,7 @@
 package dev.quorate.raft;
 
-import dev.quorate.types.Backoff;
 import dev.quorate.raft.Role.Follower;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
 import org.jspecify.annotations.Nullable;

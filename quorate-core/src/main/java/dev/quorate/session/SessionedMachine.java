@@ -7,7 +7,6 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
-import dev.quorate.check.CheckEntry;
 import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;

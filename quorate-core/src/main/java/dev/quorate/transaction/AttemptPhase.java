@@ -1,8 +1,9 @@
 package dev.quorate.transaction;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
 import java.util.Iterator;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
 /// The phase of a [RunningAttempt], with the state that exists only in that phase.
 ///
 /// ```text

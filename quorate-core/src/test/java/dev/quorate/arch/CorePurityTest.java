@@ -50,7 +50,7 @@ class CorePurityTest {
             coordination: api metadata
             feed: metadata
             session: api check raft read shard transaction
-            gather: api query
+            gather: api query service
             wire: api check metadata placement raft swim transaction
             core: api check metadata placement raft read session shard swim transaction wire
             backup: api metadata read session shard

@@ -1,6 +1,5 @@
 package dev.quorate.backup;
 
-import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateExport;
 import dev.quorate.api.StateMachine;
 import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;

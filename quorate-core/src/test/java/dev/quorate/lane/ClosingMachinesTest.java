@@ -1,6 +1,5 @@
 package dev.quorate.lane;
 
-import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import dev.quorate.api.Viewable;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.SharedView;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.read.HeldViews;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.List;

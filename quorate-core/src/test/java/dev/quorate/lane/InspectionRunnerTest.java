@@ -1,6 +1,5 @@
 package dev.quorate.lane;
 
-import dev.quorate.read.HeldViews;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.boundary.UserCode;
@@ -20,6 +19,7 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.HeldViews;
 import dev.quorate.service.Counters;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceRequest;

@@ -1,6 +1,5 @@
 package dev.quorate.lane;
 
-import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.NotYet;
@@ -19,6 +18,7 @@ import dev.quorate.metadata.RoutingTable;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.Entry.Kind;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.session.SlotLog;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

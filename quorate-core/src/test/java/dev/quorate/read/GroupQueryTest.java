@@ -1,14 +1,16 @@
 package dev.quorate.read;
 
-import dev.quorate.session.GroupEntry;
-import dev.quorate.types.Bytes;
-import dev.quorate.types.Prefixes;
-import org.junit.jupiter.api.Test;
-import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.session.GroupEntry;
 import dev.quorate.transaction.SlotQuery;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.Prefixes;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
 class GroupQueryTest {
     private static BytesWriter prefix(int first, String name) {
         return new BytesWriter().u8(first).text("dev.quorate." + name + "/1");

@@ -1,8 +1,5 @@
 package dev.quorate.session;
 
-import dev.quorate.types.BytesWriter;
-import dev.quorate.types.BytesReader;
-import dev.quorate.read.GroupQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +7,7 @@ import dev.quorate.api.LockedSlots;
 import dev.quorate.api.NotYet;
 import dev.quorate.api.StateMachine;
 import dev.quorate.raft.Entry;
+import dev.quorate.read.GroupQuery;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.transaction.Age;
@@ -27,6 +25,8 @@ import dev.quorate.transaction.TransactionEntry.Finish;
 import dev.quorate.transaction.TransactionEntry.Lock;
 import dev.quorate.transaction.TransactionEntry.Stage;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;

@@ -1,9 +1,9 @@
 package dev.quorate.transaction;
 
-import dev.quorate.session.GroupEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.transaction.CoordinatorEffect.Done;
 import dev.quorate.transaction.CoordinatorEffect.Run;
 import dev.quorate.transaction.TransactionAnswer.Verdict;

@@ -1,25 +1,26 @@
 package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.quorate.types.BytesWriter;
-import java.nio.file.Path;
-import dev.quorate.api.StateMachine;
-import java.lang.reflect.Proxy;
-import dev.quorate.types.VShardId;
-import dev.quorate.types.SlotSet;
-import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.api.Outcome;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.Duration;
-import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.types.GroupId;
-import dev.quorate.types.Bytes;
-import dev.quorate.api.ReadLevel;
-import dev.quorate.types.Prefixes;
-import org.junit.jupiter.api.Test;
-import dev.quorate.service.Services;
-import java.util.List;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.TransactionalStateMachine;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.service.Services;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.Prefixes;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// An application's query is never taken for one of Quorate's own.
 class ReservedQueriesTest {

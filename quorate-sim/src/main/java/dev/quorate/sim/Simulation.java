@@ -1,12 +1,10 @@
 package dev.quorate.sim;
 
-import dev.quorate.read.ExportRequest;
-import dev.quorate.read.HeldViews;
-import java.util.Collections;
-import java.util.function.Supplier;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.PlacementConfig;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.read.ExportRequest;
+import dev.quorate.read.HeldViews;
 import dev.quorate.sim.cluster.ClusterInspector;
 import dev.quorate.sim.cluster.CrashPoint;
 import dev.quorate.sim.cluster.FaultInjector;
@@ -34,10 +32,12 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// A whole cluster in one thread and in simulated time.
 ///

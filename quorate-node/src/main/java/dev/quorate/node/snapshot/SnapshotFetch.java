@@ -1,10 +1,10 @@
 package dev.quorate.node.snapshot;
 
-import dev.quorate.types.Backoff;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeEffect.FetchSnapshot;
 import dev.quorate.storage.snapshot.IncomingSnapshot;
 import dev.quorate.storage.snapshot.SnapshotStore;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.quorate.sim.cluster;
 
-import java.util.stream.Stream;
-import dev.quorate.read.HeldViews;
 import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.core.MetadataSnapshot;
@@ -20,6 +18,7 @@ import dev.quorate.lane.ReplicaList;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.raft.SnapshotMeta;
+import dev.quorate.read.HeldViews;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.cluster.SimLog.Injected;
@@ -32,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The lanes of one simulated process: the production workers on simulated files, with one lane for
 /// the journal, one for each state machine and one for group 0's state.

@@ -138,6 +138,7 @@
               <artifactItems>
                 <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>1.5.1</version></artifactItem>
                 <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>1.5.1</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
             </configuration>

@@ -66,6 +66,16 @@ class SecurityIT {
         for (int i = 0; i < 3; i++) {
             assertThat(serial(after, i)).isNotEqualTo(serial(before, i));
         }
+        Ended rotated = run("cert", "rotate-key", "2", "--dir", home.toString());
+        assertThat(rotated.code()).as(rotated.printed()).isZero();
+        String key =
+                json("cert", "show", "--dir", home.toString(), "-o", "json")
+                        .get(1)
+                        .get("certificate")
+                        .get("spki_sha256")
+                        .asText();
+        assertThat(rotated.printed()).contains("Node 2 has the new key " + key);
+        assertThat(after.toString()).doesNotContain(key);
     }
 
     private static void verifyAdminToken(ReadyFile ready) throws IOException {

@@ -77,6 +77,25 @@ public final class QueryCodec {
         return encode(query, limit.isNone() ? out.u8(SMALL) : out.u8(LIMITED).i32(limit.bytes()));
     }
 
+    /// Encodes a query that gets [Reply.TooLarge] unless its reply is small.
+    ///
+    /// @deprecated Pass [ReplyLimit#NONE].
+    /// @hidden
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public static Bytes encodeSmall(KvQuery query) {
+        return encodeSmall(query, ReplyLimit.NONE);
+    }
+
+    /// Whether a query is from [#encodeSmall].
+    ///
+    /// @deprecated Use [#limitOf].
+    /// @hidden
+    @Deprecated
+    public static boolean isSmall(Bytes encoded) {
+        return !encoded.isEmpty() && (encoded.at(0) == SMALL || encoded.at(0) == LIMITED);
+    }
+
     /// The limit of a valid query; null unless it is from [#encodeSmall].
     public static @Nullable ReplyLimit limitOf(Bytes encoded) {
         return readHeader(new BytesReader(encoded));

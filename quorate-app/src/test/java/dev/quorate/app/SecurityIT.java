@@ -66,7 +66,7 @@ class SecurityIT {
         for (int i = 0; i < 3; i++) {
             assertThat(serial(after, i)).isNotEqualTo(serial(before, i));
         }
-        Ended rotated = run("cert", "rotate-key", "2", "--dir", home.toString());
+        Ended rotated = run("cert", "rotate-key", "n2", "--dir", home.toString());
         assertThat(rotated.code()).as(rotated.printed()).isZero();
         String key =
                 json("cert", "show", "--dir", home.toString(), "-o", "json")

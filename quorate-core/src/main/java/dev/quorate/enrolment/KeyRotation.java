@@ -10,6 +10,7 @@ import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Replaces a node's key by overlap (ADR 81): stages the next key in group 0, waits until every
 /// node has it on disk, switches to it, and confirms it, which ends the old key.
@@ -114,13 +115,13 @@ public final class KeyRotation {
 
     private String obstacle(MetadataView view) {
         if (!view.identities().stagedKey(self).equals(next)) {
-            return "group 0 has not accepted the next key: see `quorate health`";
+            return "group 0 has not accepted the new key: see `quorate health`";
         }
         return missing(view).isEmpty()
-                ? "no certificate was issued or saved for the next key: see the node's log"
-                : missing(view)
-                        + " did not store the next key: all nodes must run, so start or remove"
-                        + " them";
+                ? "no certificate was issued or saved for the new key: see the node's log"
+                : missing(view).stream().map(NodeId::toString).collect(Collectors.joining(", "))
+                        + " did not store the new key; retry when all nodes run: see `quorate"
+                        + " health`";
     }
 
     /// This node counts, too: at its start it compares its key with those that it has stored.

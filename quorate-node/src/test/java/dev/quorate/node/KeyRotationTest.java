@@ -76,7 +76,7 @@ class KeyRotationTest {
             Trio.patiently().until(() -> trio.node(1).settings().confirm(Duration.ofSeconds(5)));
 
             assertThatThrownBy(trio.node(1).security()::rotateKey)
-                    .hasMessageContaining("n3] did not store the next key");
+                    .hasMessageContaining("n3 did not store the new key");
             Trio.patiently()
                     .until(() -> trio.node(1).metadata().view().identities().staged().isEmpty());
             assertThat(pin(trio, 1, 1)).isEqualTo(old);

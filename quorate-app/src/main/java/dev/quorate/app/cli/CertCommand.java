@@ -51,7 +51,10 @@ public final class CertCommand {
     static final class RotateKey implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
 
-        @Parameters(paramLabel = "NODE", description = "The node's id.")
+        @Parameters(
+                paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
+                description = "The node's number.")
         private long node;
 
         @Override
@@ -139,6 +142,7 @@ public final class CertCommand {
         @Option(
                 names = "--node",
                 paramLabel = "NODE",
+                converter = IdConverters.OfNode.class,
                 description = "Renews the certificate of this node, through any other.")
         private @Nullable Long node;
 

@@ -74,12 +74,23 @@ final class KeyRotator {
         switch (rotation.step(view, parts.identity().now().spkiSha256(), System.nanoTime())) {
             case KeyRotation.Idle _ when caller != null -> beginOrEnd(caller);
             case KeyRotation.Idle _, KeyRotation.Wait _ -> {}
-            case KeyRotation.Propose(NodeKeyChange entry) -> propose.accept(entry);
+            case KeyRotation.Propose(NodeKeyChange entry) -> propose(entry);
             case KeyRotation.Ask(List<NodeId> nodes, Bytes key) ->
                     storing.apply(nodes, key).forEach(node -> rotation.stored(node, key));
             case KeyRotation.Switch _ ->
                     switchTo(parts.certified(view, Objects.requireNonNull(caller).keys));
             case KeyRotation.GiveUp(String cause) -> fail(cause);
+        }
+    }
+
+    private void propose(NodeKeyChange entry) {
+        propose.accept(entry);
+        if (!(entry instanceof NodeKeyChange.Stage)
+                && parts.groupZero().view().identities().stagedKey(parts.self()).isEmpty()) {
+            LOG.info(
+                    "Key rotation {}: this node's key is {}",
+                    entry instanceof NodeKeyChange.Confirm ? "completed" : "abandoned",
+                    SecurityView.hex(parts.identity().now().spkiSha256()));
         }
     }
 
@@ -98,10 +109,7 @@ final class KeyRotator {
         next.replaceIn(parts.directory());
         parts.identity().replace(next);
         isSaveInDoubt = false;
-        LOG.info(
-                "Key rotated: {} has the key {}",
-                parts.self(),
-                SecurityView.hex(next.spkiSha256()));
+        LOG.info("Key switched; the old one is accepted until group 0 has confirmed that");
     }
 
     /// Ends the wait of the caller, if there is one.

@@ -51,6 +51,7 @@ final class OpenMachine {
     private final ReplicaDigests digests;
     private final MachineExports exports;
     private final MachineViews views;
+    private final HeldViews held;
     private LogPosition begins;
     private long beginsMicros;
     private LogPosition applied;
@@ -81,6 +82,7 @@ final class OpenMachine {
         ticks = new TickLimit(code);
         this.machine = machine;
         this.states = states;
+        this.held = held;
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
@@ -324,11 +326,10 @@ final class OpenMachine {
         machine.close();
     }
 
-    /// Ends the copies, exports and digests of a state that is closed, replaced or destroyed.
+    /// Ends the copies and views of a machine that is closed or destroyed.
     void closeReaders() {
         copies.close();
-        exports.close();
-        digests.reset();
+        held.releaseAll();
     }
 
     private static boolean hasResult(Entry entry) {
@@ -340,7 +341,9 @@ final class OpenMachine {
 
     /// Replaces the state by a snapshot, durably (rule R4).
     void restore(SnapshotMeta meta, StateMachine.SnapshotReader in) {
-        closeReaders();
+        copies.close();
+        exports.close();
+        digests.reset();
         read(meta.index(), in);
         begins = meta.position();
         beginsMicros = meta.stampMicros();

@@ -80,6 +80,11 @@ public final class HeldViews {
         keys(key -> key.kind().equals(kind)).forEach(this::close);
     }
 
+    /// Closes all views, before their machine.
+    public void releaseAll() {
+        keys(_ -> true).forEach(this::close);
+    }
+
     /// Closes the views whose leases have ended.
     public void expire() {
         if (leases.isEmpty()) {

@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -267,9 +268,13 @@ final class NodeTransactions implements TransactionPort {
             deferred.add(() -> answered.accept(NO_ROUTING));
             return () -> false;
         }
+        Queue<Outcome> undelivered = new ArrayDeque<>(1);
         long id =
                 parts.answers()
-                        .expect(outcome -> deferred.add(() -> answered.accept(checked(outcome))));
+                        .expect(outcome -> {
+                            undelivered.add(checked(outcome));
+                            deferred.add(() -> answered.accept(undelivered.remove()));
+                        });
         Request.Content content =
                 new Request.Content(
                         group,
@@ -280,7 +285,8 @@ final class NodeTransactions implements TransactionPort {
                         nanos() + timeoutNanos,
                         awaitsResult);
         deferred.add(() -> parts.requests().accept(null, id, content));
-        return () -> parts.requests().isExtended(id);
+        // a tick can run between the arrival of the reply and its delivery
+        return () -> parts.requests().isExtended(id) || !undelivered.isEmpty();
     }
 
     /// An entry that a machine had applied before it was reopened has no result.

@@ -120,6 +120,9 @@ final class Probes {
         List<GroupId> needing = new ArrayList<>();
         Set<NodeId> missing = new TreeSet<>();
         for (GroupInfo group : metadata.routing().groups()) {
+            if (isRemoved(group, node, reports)) {
+                continue;
+            }
             Set<Long> others = current.getOrDefault(group.id().value(), Set.of());
             for (List<Long> voters : voterSets(group, leaders)) {
                 if (voters.contains(node.value())
@@ -146,6 +149,26 @@ final class Probes {
                                                 + Evidence.names(missing)
                                                 + " are down, behind or stalled");
         return new StopVerdict(cause, !missing.isEmpty());
+    }
+
+    /// Whether only the node's own, stale metadata still has the group: its other voters have all
+    /// reported their replicas, and no other node has one of this group.
+    private static boolean isRemoved(GroupInfo group, NodeId node, List<HealthReport> reports) {
+        Set<Long> silent = new TreeSet<>(nodesOf(group.voters()));
+        silent.remove(node.value());
+        if (silent.isEmpty()) {
+            return false;
+        }
+        for (HealthReport report : reports) {
+            if (report.node() == node.value() || report.replicas().isEmpty()) {
+                continue;
+            }
+            if (report.replicas().stream().anyMatch(one -> one.group() == group.id().value())) {
+                return false;
+            }
+            silent.remove(report.node());
+        }
+        return silent.isEmpty();
     }
 
     /// Each set of voters needs a majority. The leader knows them sooner than group 0.

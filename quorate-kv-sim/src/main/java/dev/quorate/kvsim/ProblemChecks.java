@@ -74,6 +74,10 @@ final class ProblemChecks {
         cluster.simulation().run(Duration.ofMillis(300));
         store.stop();
         boolean needsNoClients = strike();
+        if (needsNoClients) {
+            // a withheld step of a move is a second fault, which only failing requests can show
+            store.lateSteps.stop();
+        }
         store.nodes().forEach(this::monitorOf);
         cluster.simulation().run(UNNOTICED);
         Map<NodeId, List<Problem>> before = lists();

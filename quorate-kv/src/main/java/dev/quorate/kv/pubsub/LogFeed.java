@@ -101,21 +101,34 @@ final class LogFeed {
         return watch == null ? positions.getOrDefault(group, 0L) : watch.index();
     }
 
-    /// Follows a group from its present position. If it has no leader, the position of any replica
-    /// is taken, which is not later.
+    /// Follows a group from its present position. If it has no leader, the position of this node's
+    /// replica is taken. That may lag, so what was written before this call is left out by its
+    /// time.
     private CompletableFuture<Void> begin(long started, GroupId group) {
+        long calledMicros = cluster.scheduler().wallMicros();
         return position(group, ReadLevel.LOCAL, Reach.HERE)
                 .thenCompose(own ->
                         position(group, ReadLevel.LINEARIZABLE, Reach.FORWARD)
-                                .thenApply(index -> index >= 0 ? index : own))
-                .thenAccept(index -> {
-                    if (index >= 0) {
-                        follow(started, group, index);
-                    } else {
-                        // nothing can be written to this group now
-                        cluster.scheduler().after(LATER_NANOS, () -> beginAgain(started, group));
-                    }
-                });
+                                .thenAccept(index -> {
+                                    if (index >= 0) {
+                                        follow(started, group, index, 0);
+                                    } else if (own >= 0) {
+                                        // the middle of the wait tolerates clocks that are ahead or
+                                        // behind
+                                        follow(
+                                                started,
+                                                group,
+                                                own,
+                                                (calledMicros + cluster.scheduler().wallMicros())
+                                                        / 2);
+                                    } else {
+                                        // nothing can be written to this group now
+                                        cluster.scheduler()
+                                                .after(
+                                                        LATER_NANOS,
+                                                        () -> beginAgain(started, group));
+                                    }
+                                }));
     }
 
     private synchronized void beginAgain(long started, GroupId group) {
@@ -133,7 +146,8 @@ final class LogFeed {
                         outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
     }
 
-    private synchronized void follow(long started, GroupId group, long after) {
+    /// @param sinceMicros log time before which changes are left out; placeholders have no time
+    private synchronized void follow(long started, GroupId group, long after, long sinceMicros) {
         if (run != started) {
             return;
         }
@@ -145,7 +159,11 @@ final class LogFeed {
                                 index -> QueryCodec.encode(query.apply(index)),
                                 () -> behind.accept(group)),
                         after,
-                        change -> receiver.received(group, change),
+                        change -> {
+                            if (change.stampMicros() == 0 || change.stampMicros() >= sinceMicros) {
+                                receiver.received(group, change);
+                            }
+                        },
                         cluster.scheduler());
         watches.put(group, watch);
         var _ =
@@ -172,7 +190,7 @@ final class LogFeed {
         }
         if (after == 0 && cause instanceof CompactedException kept) {
             // the beginning of a new group
-            follow(started, group, kept.index());
+            follow(started, group, kept.index(), 0);
         } else if (cluster.shards().isOpen()) {
             lost.run();
         }
@@ -193,7 +211,7 @@ final class LogFeed {
                                             .forEach(group -> {
                                                 long after = positions.getOrDefault(group, 0L);
                                                 if (!watches.containsKey(group) && after >= 0) {
-                                                    follow(started, group, after);
+                                                    follow(started, group, after, 0);
                                                 }
                                             });
                                 }

@@ -120,7 +120,7 @@ final class Probes {
         List<GroupId> needing = new ArrayList<>();
         Set<NodeId> missing = new TreeSet<>();
         for (GroupInfo group : metadata.routing().groups()) {
-            if (isRemoved(group, node, reports)) {
+            if (isRemoved(group, node, metadata.index(), reports)) {
                 continue;
             }
             Set<Long> others = current.getOrDefault(group.id().value(), Set.of());
@@ -152,8 +152,9 @@ final class Probes {
     }
 
     /// Whether only the node's own, stale metadata still has the group: its other voters have all
-    /// reported their replicas, and no other node has one of this group.
-    private static boolean isRemoved(GroupInfo group, NodeId node, List<HealthReport> reports) {
+    /// applied later metadata, and no other node has a replica of this group.
+    private static boolean isRemoved(
+            GroupInfo group, NodeId node, long metadataIndex, List<HealthReport> reports) {
         Set<Long> silent = new TreeSet<>(nodesOf(group.voters()));
         silent.remove(node.value());
         if (silent.isEmpty()) {
@@ -166,7 +167,12 @@ final class Probes {
             if (report.replicas().stream().anyMatch(one -> one.group() == group.id().value())) {
                 return false;
             }
-            silent.remove(report.node());
+            if (report.replicas().stream()
+                    .anyMatch(one ->
+                            one.group() == GroupId.METADATA.value()
+                                    && one.appliedIndex() > metadataIndex)) {
+                silent.remove(report.node());
+            }
         }
         return silent.isEmpty();
     }

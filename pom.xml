@@ -22,6 +22,7 @@
     <module>quorate-storage</module>
     <module>quorate-transport</module>
     <module>quorate-node</module>
+    <module>quorate-rows</module>
     <module>quorate-lua</module>
     <module>quorate-kv</module>
     <module>quorate-admin</module>

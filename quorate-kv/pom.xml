@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>quorate-node</artifactId>
+      <artifactId>quorate-rows</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -28,10 +28,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -17,6 +17,7 @@ module dev.quorate.core {
     exports dev.quorate.backup to
             dev.quorate.admin,
             dev.quorate.kv,
+            dev.quorate.rows,
             dev.quorate.node;
     exports dev.quorate.boundary to
             dev.quorate.node,
@@ -43,6 +44,7 @@ module dev.quorate.core {
     exports dev.quorate.read to
             dev.quorate.admin,
             dev.quorate.kv,
+            dev.quorate.rows,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.recovery to
@@ -57,6 +59,7 @@ module dev.quorate.core {
             dev.quorate.sim;
     exports dev.quorate.shard to
             dev.quorate.kv,
+            dev.quorate.rows,
             dev.quorate.node;
     exports dev.quorate.swim to
             dev.quorate.node,
@@ -64,6 +67,7 @@ module dev.quorate.core {
     exports dev.quorate.transaction to
             dev.quorate.admin,
             dev.quorate.kv,
+            dev.quorate.rows,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.wire to

@@ -39,5 +39,6 @@ module dev.quorate.node {
             quorate.app;
     exports dev.quorate.node.transaction to
             dev.quorate.kv,
+            dev.quorate.rows,
             dev.quorate.sim;
 }

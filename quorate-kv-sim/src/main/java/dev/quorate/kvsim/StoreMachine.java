@@ -5,6 +5,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.HeldViews;
@@ -53,11 +54,12 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine, He
         this.engine = engine;
         store =
                 new KvStateMachine(
-                        EngineReference.first(engine, () -> {}, sizes.bufferBytes()),
-                        group,
-                        /* files= */ null,
-                        sizes.sweepMax(),
-                        sizes.burstBytesMax());
+                        new RowMachine.Setup(
+                                EngineReference.first(engine, () -> {}, sizes.bufferBytes()),
+                                group,
+                                /* files= */ null,
+                                sizes.sweepMax(),
+                                sizes.burstBytesMax()));
     }
 
     SimEngine engine() {

@@ -4,19 +4,21 @@ import dev.quorate.api.ReserveUser;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.kv.engine.Engine;
-import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
 import dev.quorate.kv.engine.RocksMemory;
-import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.machine.RowHost;
+import dev.quorate.kv.machine.RowProgram;
+import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.GrowingWrites;
 import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.kv.state.RedisProgram;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.QueryProvider;
 import dev.quorate.storage.Disk;
-import dev.quorate.storage.FileDisk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -24,21 +26,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /// Factory of the key–value state machines of a node. All of them share one engine.
 ///
 /// Thread-safe. The engine is closed with the last user, which is either this factory or a state
 /// machine, so that a busy lane never uses a closed engine.
-public final class KvStateMachines implements StateMachineFactory, QueryProvider, AutoCloseable {
-    private static final long SCRATCH_BUFFER_BYTES = 256 << 10;
+public final class KvStateMachines
+        implements StateMachineFactory, QueryProvider, RowHost, AutoCloseable {
+    private final RowStorage storage;
 
-    private final EngineReference engineReference;
-    private final @Nullable Disk files;
-
-    private KvStateMachines(EngineReference engineReference, @Nullable Disk files) {
-        this.engineReference = engineReference;
-        this.files = files;
+    private KvStateMachines(RowStorage storage) {
+        this.storage = storage;
     }
 
     /// Keeps state in RocksDB, in `directory`, which no other process may use. RocksDB takes 256
@@ -46,7 +44,7 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     ///
     /// @throws dev.quorate.kv.engine.EngineFailure if the store cannot be opened
     public static KvStateMachines rocks(Path directory) {
-        return new KvStateMachines(EngineReference.first(RocksEngine.open(directory)), null);
+        return new KvStateMachines(RowStorage.of(RocksEngine.open(directory)));
     }
 
     /// Like [#rocks(Path)], with this much memory beside the heap for RocksDB's block cache and
@@ -55,7 +53,7 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     /// @throws IllegalArgumentException if it is less than 16 MiB
     public static KvStateMachines rocks(Path directory, long memoryBytes) {
         Engine engine = RocksEngine.open(directory, RocksMemory.of(memoryBytes));
-        return new KvStateMachines(EngineReference.first(engine), null);
+        return new KvStateMachines(RowStorage.of(engine));
     }
 
     /// Keeps state on the heap, and a copy of each group in a file in `directory`. A file is
@@ -64,35 +62,36 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     ///
     /// @throws Disk.StorageFailure if another process uses the directory
     public static KvStateMachines memory(Path directory) {
-        // a file whose write failed is deleted; its group is restored by a snapshot
-        FileDisk files = FileDisk.ofReplaceable(directory);
-        return new KvStateMachines(EngineReference.first(new MemoryEngine(), files::close), files);
+        return new KvStateMachines(RowStorage.memory(directory));
     }
 
     /// Keeps state on the heap only. A restarted node replays its whole log, which must therefore
     /// never be compacted.
     public static KvStateMachines memory() {
-        return new KvStateMachines(EngineReference.first(new MemoryEngine()), null);
+        return new KvStateMachines(RowStorage.of(new MemoryEngine()));
     }
 
     @Override
     public StateMachine open(GroupId group) {
-        EngineReference own = engineReference.another();
-        try {
-            return new KvStateMachine(own, group, files);
-        } catch (RuntimeException e) {
-            own.close();
-            throw e;
-        }
+        return storage.open(group, KvStateMachine::new);
+    }
+
+    /// @hidden
+    @Override
+    public RowStorage storage() {
+        return storage;
+    }
+
+    /// @hidden
+    @Override
+    public RowProgram program(Keyspace keys) {
+        return new RedisProgram(keys);
     }
 
     /// Opens the durable state of a group. What is applied to it is lost when it is closed; it must
     /// not be flushed.
     public StateMachine scratch(GroupId group) {
-        Engine stored = engineReference.engine();
-        Engine scratch = stored.persistent() ? new ScratchEngine(stored) : new MemoryEngine();
-        return new KvStateMachine(
-                EngineReference.first(scratch, () -> {}, SCRATCH_BUFFER_BYTES), group, files);
+        return new KvStateMachine(storage.scratch(group));
     }
 
     @Override
@@ -103,7 +102,7 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
     /// A numeric property of RocksDB, such as `rocksdb.block-cache-usage`; empty with another
     /// engine.
     public OptionalLong property(String name) {
-        return engineReference.engine().property(name);
+        return storage.engine().property(name);
     }
 
     @Override
@@ -127,32 +126,28 @@ public final class KvStateMachines implements StateMachineFactory, QueryProvider
 
                     @Override
                     public void reclaimSpace(long freeBytes) {
-                        engineReference.engine().reclaimSpace(freeBytes);
+                        storage.engine().reclaimSpace(freeBytes);
                     }
                 });
     }
 
     @Override
     public List<Long> storedBytes(GroupId group, List<VShardId> vshards) {
-        return KvStateMachine.storedBytes(engineReference.engine(), group, vshards);
+        return storage.storedBytes(group, vshards);
     }
 
     @Override
     public void discard(GroupId group) {
-        KvStateMachine.remove(engineReference.engine(), group, files);
+        storage.discard(group);
     }
 
     @Override
     public void keepOnly(List<GroupId> hosted) {
-        for (GroupId group : KvStateMachine.groups(engineReference.engine(), files)) {
-            if (!hosted.contains(group)) {
-                KvStateMachine.remove(engineReference.engine(), group, files);
-            }
-        }
+        storage.keepOnly(hosted);
     }
 
     @Override
     public void close() {
-        engineReference.close();
+        storage.close();
     }
 }

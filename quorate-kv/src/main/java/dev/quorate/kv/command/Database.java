@@ -1,23 +1,21 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.keyspace.KeyNamespace;
 import dev.quorate.types.Bytes;
 
 /// One of the 16 databases. They share the store: the keys of all but database 0 are stored with a
 /// prefix, which requests get on their way in and replies lose on their way out.
 public record Database(int number) {
     /// The number of databases.
-    public static final int COUNT = 16;
+    public static final int COUNT = KeyNamespace.COUNT;
 
     /// The database of new connections, and the only one of cluster clients.
     public static final Database FIRST = new Database(0);
 
-    /// ASCII without the special characters of patterns and hash tags; a digit follows.
-    private static final String MARK = "\177quorate.db\177";
-
     /// The end of the stored keys of databases 1 to 15, which are adjacent.
-    public static final Bytes OTHERS_END = Bytes.utf8(MARK + (char) ('0' + COUNT));
+    public static final Bytes OTHERS_END = Bytes.utf8(KeyNamespace.MARK + (char) ('0' + COUNT));
 
-    private static final int PREFIX_BYTES = MARK.length() + 1;
+    private static final int PREFIX_BYTES = KeyNamespace.MARK.length() + 1;
 
     public Database {
         if (number < 0 || number >= COUNT) {
@@ -27,16 +25,8 @@ public record Database(int number) {
 
     /// The database of a stored key.
     public static Database of(Bytes stored) {
-        if (stored.length() < PREFIX_BYTES) {
-            return FIRST;
-        }
-        for (int i = 0; i < MARK.length(); i++) {
-            if (stored.at(i) != MARK.charAt(i)) {
-                return FIRST;
-            }
-        }
-        int number = stored.at(MARK.length()) - '0';
-        return number > 0 && number < COUNT ? new Database(number) : FIRST;
+        int number = KeyNamespace.of(stored);
+        return number == 0 ? FIRST : new Database(number);
     }
 
     /// Whether this is database 0.
@@ -51,7 +41,7 @@ public record Database(int number) {
         }
         byte[] stored = new byte[PREFIX_BYTES + key.length()];
         OTHERS_END.copyTo(stored, 0);
-        stored[MARK.length()] = (byte) ('0' + number);
+        stored[KeyNamespace.MARK.length()] = (byte) ('0' + number);
         key.copyTo(stored, PREFIX_BYTES);
         return Bytes.wrap(stored);
     }

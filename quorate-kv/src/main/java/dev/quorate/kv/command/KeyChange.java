@@ -1,9 +1,9 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.keyspace.ChangeContent;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
-import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
 
 /// A change of a key.
@@ -12,16 +12,12 @@ import dev.quorate.types.MalformedBytes;
 /// @param index the entry that made it, in the log of the group that owned the key at that time
 /// @param stampMicros its log time
 public record KeyChange(Bytes key, Kind kind, Bytes value, long index, long stampMicros) {
-    /// Largest value that is reported.
-    private static final int VALUE_BYTES_MAX = 8 << 10;
 
     /// The content of a [Change] that removes a key.
-    public static final Bytes REMOVED = new BytesWriter().u8(1).finish();
+    public static final Bytes REMOVED = ChangeContent.REMOVED;
 
     /// The content of a [Change] that sets a key to a value that is not reported.
-    public static final Bytes SET_LARGE = new BytesWriter().u8(2).finish();
-
-    private static final int SET = 3;
+    public static final Bytes SET_LARGE = ChangeContent.SET_LARGE;
 
     /// What has happened.
     public enum Kind {
@@ -36,9 +32,7 @@ public record KeyChange(Bytes key, Kind kind, Bytes value, long index, long stam
 
     /// The content of a [Change] that sets a key.
     public static Bytes set(Bytes value) {
-        return value.length() > VALUE_BYTES_MAX
-                ? SET_LARGE
-                : new BytesWriter().u8(SET).bytes(value).finish();
+        return ChangeContent.set(value);
     }
 
     /// Decodes a change.
@@ -51,7 +45,7 @@ public record KeyChange(Bytes key, Kind kind, Bytes value, long index, long stam
                 switch (code) {
                     case 1 -> Kind.REMOVED;
                     case 2 -> Kind.SET_LARGE;
-                    case SET -> Kind.SET;
+                    case ChangeContent.SET -> Kind.SET;
                     default -> throw new MalformedBytes("a change of kind " + code);
                 };
         Bytes value = kind == Kind.SET ? in.bytes() : Bytes.EMPTY;

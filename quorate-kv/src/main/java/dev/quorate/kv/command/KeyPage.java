@@ -1,5 +1,6 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +40,7 @@ public record KeyPage(int next, Bytes last, boolean searching, long visited, Lis
 
     /// The position after a key: the smallest key that is greater.
     public static Bytes after(Bytes key) {
-        byte[] next = new byte[key.length() + 1];
-        key.asBuffer().get(next, 0, key.length());
-        return Bytes.wrap(next);
+        return RowOrder.after(key);
     }
 
     /// This page as a reply.

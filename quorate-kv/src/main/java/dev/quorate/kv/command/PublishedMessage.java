@@ -1,5 +1,6 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.kv.keyspace.ChangeContent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -23,7 +24,7 @@ public record PublishedMessage(boolean isSharded, Bytes content) {
 
     /// What a replica reports in the place of an encoded message that it does not keep any more.
     public static Bytes placeholder(Bytes encoded) {
-        return Bytes.wrap(new byte[] {encoded.at(0)});
+        return ChangeContent.placeholder(encoded);
     }
 
     /// Whether the bytes are a [#placeholder], and no message.

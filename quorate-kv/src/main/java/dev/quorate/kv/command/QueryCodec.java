@@ -10,6 +10,7 @@ import dev.quorate.kv.command.KvQuery.HashForm;
 import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
+import dev.quorate.kv.transfer.RowQuery;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -51,7 +52,7 @@ public final class QueryCodec {
     private static final int COUNT = 20;
     private static final int FOLLOW = 21;
     private static final int VERSIONS = 22;
-    private static final int ROWS = 23;
+    // 23 is the opcode of RowQuery
     private static final int LAST_MESSAGE = 30;
     private static final int MESSAGES_OR_LOST = 35;
 
@@ -237,19 +238,23 @@ public final class QueryCodec {
         return new VShardSet(bits);
     }
 
-    /// Begins a transaction's query for rows, which is no [KvQuery].
+    /// A part of the internal format of transactions.
+    ///
+    /// @deprecated Applications have no use for it.
+    /// @hidden
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static BytesWriter beginRows() {
-        return new BytesWriter().u8(VERSION).u8(ROWS);
+        return RowQuery.header();
     }
 
-    /// What follows [#beginRows]; null for another query.
+    /// A part of the internal format of transactions.
+    ///
+    /// @deprecated Applications have no use for it.
+    /// @hidden
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static @Nullable BytesReader rows(Bytes encoded) {
-        if (encoded.length() < 2 || encoded.at(0) != VERSION || encoded.at(1) != ROWS) {
-            return null;
-        }
-        BytesReader in = new BytesReader(encoded);
-        in.u8();
-        in.u8();
-        return in;
+        return RowQuery.body(encoded);
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
+import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -63,7 +64,7 @@ public final class WriteCodec {
     // since cluster version 4
     private static final int BATCH = 20;
     private static final int KEEP_VERSIONS = 21;
-    private static final int ROWS = 22;
+    // 22 is the opcode of RowWrites
     private static final int CLEAR_DATABASE = 23;
 
     /// Result of [#versionOf] for writes that this build does not support.
@@ -403,7 +404,7 @@ public final class WriteCodec {
 
     /// Whether a write may contain a [DataCall]. Cheaper than decoding it.
     public static boolean namesCommands(Bytes encoded) {
-        int at = !encoded.isEmpty() && encoded.at(0) == VERSIONED ? 2 : 1;
+        int at = !encoded.isEmpty() && encoded.at(0) != VERSION ? opcodeAt(encoded) : 1;
         return encoded.length() > at
                 && (encoded.at(at) == CALL
                         || encoded.at(at) == TRANSACTION
@@ -421,24 +422,23 @@ public final class WriteCodec {
                 : "format " + (encoded.at(0) & 0xff) + " and opcode " + (encoded.at(1) & 0xff);
     }
 
-    /// Begins the rows that a transaction has changed. They are no [KvWrite]: only the holder of a
-    /// lock may send them. Rows have no semantics, so their header names version 4 in all versions.
+    /// A part of the internal format of transactions.
+    ///
+    /// @deprecated Applications have no use for it.
+    /// @hidden
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static BytesWriter beginRows() {
-        return new BytesWriter().u8(VERSIONED).u8(ClusterVersion.V4).u8(ROWS);
+        return RowWrites.header();
     }
 
-    /// What follows [#beginRows]; null for another write.
+    /// A part of the internal format of transactions.
+    ///
+    /// @deprecated Applications have no use for it.
+    /// @hidden
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static @Nullable BytesReader rows(Bytes encoded) {
-        if (encoded.length() < 3
-                || encoded.at(0) != VERSIONED
-                || encoded.at(1) != ClusterVersion.V4
-                || encoded.at(2) != ROWS) {
-            return null;
-        }
-        BytesReader in = new BytesReader(encoded);
-        in.u8();
-        in.u8();
-        in.u8();
-        return in;
+        return RowWrites.body(encoded);
     }
 }

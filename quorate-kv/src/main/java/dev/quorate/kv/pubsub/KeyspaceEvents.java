@@ -1,7 +1,7 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;

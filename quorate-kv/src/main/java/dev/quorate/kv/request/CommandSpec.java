@@ -1,5 +1,6 @@
 package dev.quorate.kv.request;
 
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.List;

@@ -17,11 +17,11 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.GrowingWrites;
+import dev.quorate.kv.state.RequestShards;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
-import dev.quorate.kv.transfer.ShardRows;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
@@ -208,7 +208,7 @@ public final class ShardRoute {
         ClusterView.Group group = view.groupOf(vshard);
         return group != null
                         && !view.self().equals(group.leader())
-                        && ShardRows.of(form.write()).equals(List.of(vshard))
+                        && RequestShards.of(form.write()).equals(List.of(vshard))
                 ? new RequestForm.SessionWrite(form)
                 : form;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.kv.script;
 
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.keyspace.Work;
 import dev.quorate.lua.library.LuaGlobals;
 import dev.quorate.lua.syntax.LuaSyntaxError;
 import dev.quorate.lua.vm.LuaCode;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
 /// every machine, whether or not the script was cached.
 public final class LuaInterpreter {
     /// Steps that an entry's scripts may take; some hundred milliseconds on a usual processor.
-    public static final long STEPS_MAX = 10_000_000;
+    public static final long STEPS_MAX = Work.STEPS_MAX;
 
     private static final LuaGlobals CURRENT = globals(LuaDialect.WIDE, 2);
     private static final LuaGlobals OF_V4 = globals(LuaDialect.WIDE, 4);

@@ -4,18 +4,19 @@ import dev.quorate.api.NotYet;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandFlag;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.HashPages;
 import dev.quorate.kv.type.Invocation;
+import dev.quorate.kv.type.Refusals;
 import dev.quorate.kv.type.Streams;
 import dev.quorate.kv.type.Words;
 import dev.quorate.types.Bytes;
@@ -56,9 +57,9 @@ final class Calls {
         try {
             return handler.run(call);
         } catch (RefusedWrite refused) {
-            return keys.semantics().reply(refused);
+            return Refusals.reply(keys.semantics(), refused);
         } catch (RefusedException refused) {
-            return keys.semantics().reply(refused);
+            return Refusals.reply(keys.semantics(), refused);
         }
     }
 

@@ -14,14 +14,15 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.type.Elements;
 import dev.quorate.kv.type.HashPages;
 import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyCounting;
 import dev.quorate.kv.type.KeyPages;
+import dev.quorate.kv.type.Refusals;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class KvQueries {
                 case Step.Change _ -> throw new IllegalStateException("a write in a query");
             };
         } catch (RefusedWrite refused) {
-            return keys.semantics().reply(refused);
+            return Refusals.reply(keys.semantics(), refused);
         }
     }
 

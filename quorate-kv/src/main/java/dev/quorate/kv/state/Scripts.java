@@ -18,6 +18,7 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.script.ScriptCommands;
+import dev.quorate.kv.type.Refusals;
 import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Bytes;
@@ -154,7 +155,7 @@ final class Scripts implements ScriptCommands {
             CommandSpec spec = CommandCatalog.STORE.find(words.getFirst(), semantics.version());
             return spec == null ? stateless(words) : inGroup(spec, words);
         } catch (RefusedException refused) {
-            return semantics.reply(refused);
+            return Refusals.reply(semantics, refused);
         }
     }
 

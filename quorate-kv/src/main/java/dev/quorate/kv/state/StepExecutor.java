@@ -8,6 +8,7 @@ import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.type.Refusals;
 
 /// Executes requests on the private copy of a transaction, with the results and limits that each
 /// would have as a log entry or query.
@@ -28,7 +29,7 @@ public final class StepExecutor {
                             step instanceof Step.Change || isScript
                                     ? Work.STEPS_MAX
                                     : Long.MAX_VALUE);
-            keys.work().limitReply(room);
+            keys.work().limitReply(room.bytes());
         }
         try {
             return switch (step) {
@@ -41,7 +42,7 @@ public final class StepExecutor {
                 }
             };
         } catch (LimitExceeded limit) {
-            return limit.isLargeReply() ? limit.ofWrite("") : limit.reply();
+            return limit.isLargeReply() ? Refusals.ofWrite(limit, "") : Refusals.reply(limit);
         }
     }
 }

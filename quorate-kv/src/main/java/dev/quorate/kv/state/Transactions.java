@@ -5,9 +5,10 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
+import dev.quorate.kv.type.Elements;
+import dev.quorate.kv.type.Refusals;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import java.security.MessageDigest;
@@ -52,10 +53,9 @@ final class Transactions {
             answers.add(
                     bytes <= keys.semantics().replyBytesMax()
                             ? answer
-                            : keys.semantics()
-                                    .reply(
-                                            LimitExceeded.ofReply(
-                                                    keys.semantics().replyBytesMax())));
+                            : Refusals.reply(
+                                    keys.semantics(),
+                                    LimitExceeded.ofReply(keys.semantics().replyBytesMax())));
         }
         return new Reply.Sequence(answers);
     }

@@ -17,16 +17,18 @@ import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
+import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Work;
-import dev.quorate.kv.request.KeyEvent;
+import dev.quorate.kv.type.Elements;
 import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyPages;
+import dev.quorate.kv.type.Refusals;
 import dev.quorate.kv.type.StringParts;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
@@ -62,7 +64,8 @@ final class Writes {
         try {
             return undoneAtLimits(write, stampMicros);
         } catch (LimitExceeded limit) {
-            return limit.ofWrite(
+            return Refusals.ofWrite(
+                    limit,
                     write instanceof KvWrite.Transaction
                             ? "EXECABORT Transaction discarded because of: "
                             : "");
@@ -94,8 +97,7 @@ final class Writes {
     private Reply reserved(KvWrite write, Reply reply) {
         if (keys.semantics().hasLargeValues()
                 && !keys.work().isLarge()
-                && !keys.work()
-                        .replyLimit()
+                && !new ReplyLimit(keys.work().replyBytesMax())
                         .admits(reply, !NamedScripts.callsOf(write).isEmpty())) {
             throw LimitExceeded.ofLargeReply(Reply.sizeBytes(reply));
         }
@@ -135,7 +137,7 @@ final class Writes {
         try {
             return perform(write, stampMicros);
         } catch (RefusedWrite refused) {
-            return keys.semantics().reply(refused);
+            return Refusals.reply(keys.semantics(), refused);
         }
     }
 
@@ -195,7 +197,7 @@ final class Writes {
                             queries.answer(query, stampMicros, stampMicros);
                 };
             } catch (RefusedWrite refused) {
-                return keys.semantics().reply(refused);
+                return Refusals.reply(keys.semantics(), refused);
             }
         };
     }

@@ -6,6 +6,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.fetch.KeyRead;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.state.StepKeys;
@@ -233,7 +234,7 @@ public final class KeyTransactions {
         List<KeyRead> reads = new ArrayList<>();
         for (SlotRequest request : requests) {
             slots = slots.union(request.slots());
-            reads.addAll(isLarge ? List.of() : KeyRead.of(request.step()));
+            reads.addAll(isLarge ? List.of() : RequestReads.of(request.step()));
         }
         List<SlotBytes> firstReads = new ArrayList<>(reads.size());
         int bytes = 0;
@@ -252,7 +253,7 @@ public final class KeyTransactions {
                     workspace.countWith(receivers);
                     workspace.follow(new Semantics(clusterVersion.getAsInt()));
                     if (isLarge) {
-                        workspace.fetchMany(KeyRead.of(requests.getFirst().step()));
+                        workspace.fetchMany(RequestReads.of(requests.getFirst().step()));
                     } else {
                         workspace.fetch(reads);
                     }

@@ -1,5 +1,6 @@
 package dev.quorate.kv.transaction;
 
+import dev.quorate.kv.fetch.FetchedRows;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.LimitExceeded;

@@ -4,40 +4,33 @@ import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyLimit;
-import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.fetch.FetchedRows;
+import dev.quorate.kv.fetch.KeyRead;
+import dev.quorate.kv.fetch.RowWorkspace;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.HeldKeys;
-import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Receivers;
-import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.request.RefusedException;
+import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.state.StepExecutor;
 import dev.quorate.kv.state.StepKeys;
-import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
-import dev.quorate.service.Change;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The private copy of the store on which one run executes its requests. Not thread-safe.
 final class StoreWorkspace implements Workspace, HeldKeys {
-    /// Stamps that each slot has for one microsecond.
-    private static final int STAMPS = 64;
 
     /// A request that fetches undeclared keys more often runs again as a large one. It then has
     /// time for many more, and no other client waits for the end of its run.
@@ -45,26 +38,18 @@ final class StoreWorkspace implements Workspace, HeldKeys {
 
     private static final int FETCHED_TOGETHER = 8_192;
 
-    private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
-
     /// The result of a request.
     ///
     /// @param usedOtherSlots whether it has used a slot that it does not name
     record Result(Reply reply, boolean usedOtherSlots, boolean hasPublished) {}
 
-    private record Report(int slot, KeyChanges.Feed feed, Change change) {}
-
     private final SlotAccess access;
+    private final RowWorkspace rows;
     private final FetchedRows stored;
-    private final ScratchEngine copy;
-    private final KeyChanges changes = new KeyChanges();
+
     private final Keyspace keys;
-    private final List<Report> reports = new ArrayList<>();
+
     private @Nullable Receivers receivers;
-    private int savedReports;
-    private boolean hasUnsaved;
-    private long stampMicros;
-    private int usedStamps;
 
     // of the present request
     private SlotSet named = SlotSet.NONE;
@@ -81,9 +66,9 @@ final class StoreWorkspace implements Workspace, HeldKeys {
 
     StoreWorkspace(SlotAccess access) {
         this.access = access;
-        stored = new FetchedRows(access);
-        copy = new ScratchEngine(stored);
-        keys = new Keyspace(copy, FetchedRows.ROWS, changes, this);
+        rows = new RowWorkspace(access, this);
+        stored = rows.stored();
+        keys = rows.keys();
     }
 
     SlotAccess access() {
@@ -143,29 +128,18 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         try {
             stored.limit(
                     request.limit().isNone() || hasScript(request.step())
-                            ? ReplyLimit.NONE
-                            : request.limit());
+                            ? ReplyLimit.NONE.bytes()
+                            : request.limit().bytes());
             reply = StepExecutor.execute(keys, request.step(), micros, isLarge, request.limit());
         } finally {
-            stored.limit(ReplyLimit.NONE);
+            stored.limit(ReplyLimit.NONE.bytes());
         }
         if (firstExpiryMicros != Cell.NEVER && firstExpiryMicros < access.nextMicros()) {
             throw new ExpiredMeanwhile(stored.slots());
         }
-        boolean hasPublished = changes.hasPublished();
+        boolean hasPublished = keys.changes().hasPublished();
         if (request.step() instanceof Step.Change) {
-            hasUnsaved = true;
-            for (KeyChanges.Feed feed : FEEDS) {
-                for (Change change : changes.take(feed)) {
-                    reports.add(
-                            new Report(
-                                    feed == KeyChanges.Feed.MESSAGES
-                                            ? home
-                                            : StepKeys.slotOf(change.key()),
-                                    feed,
-                                    change));
-                }
-            }
+            rows.wrote(home);
         }
         return needsStaging ? null : new Result(reply, usedOtherSlots, hasPublished);
     }
@@ -187,39 +161,17 @@ final class StoreWorkspace implements Workspace, HeldKeys {
 
     @Override
     public void savepoint() {
-        if (hasUnsaved) {
-            keys.write();
-            hasUnsaved = false;
-        }
-        savedReports = reports.size();
+        rows.savepoint();
     }
 
     @Override
     public void rollBack() {
-        keys.undo();
-        FEEDS.forEach(changes::take);
-        reports.subList(savedReports, reports.size()).clear();
+        rows.rollBack();
     }
 
     @Override
     public List<SlotBytes> writes() {
-        savepoint();
-        List<SlotBytes> commands = new ArrayList<>();
-        Map<Integer, RowWrites> bySlot = new LinkedHashMap<>();
-        Function<Integer, RowWrites> begin =
-                slot -> new RowWrites(slot, command -> commands.add(new SlotBytes(slot, command)));
-        for (Report report : reports) {
-            bySlot.computeIfAbsent(report.slot(), begin).report(report.feed(), report.change());
-        }
-        copy.changes()
-                .forEach((row, value) -> {
-                    if (Rows.shardOf(row) >= 0) {
-                        bySlot.computeIfAbsent(stored.slotOf(row), begin)
-                                .row(row, value.orElse(null));
-                    }
-                });
-        bySlot.values().forEach(RowWrites::flush);
-        return commands;
+        return rows.writes();
     }
 
     @Override
@@ -234,12 +186,12 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     }
 
     private boolean isChanged(Bytes key) {
-        return copy.changes().containsKey(FetchedRows.ROWS.data(key));
+        return rows.saved().containsKey(FetchedRows.ROWS.data(key));
     }
 
     @Override
     public @Nullable Bytes header(Bytes key) {
-        Optional<Bytes> change = copy.changes().get(FetchedRows.ROWS.data(key));
+        Optional<Bytes> change = rows.saved().get(FetchedRows.ROWS.data(key));
         Bytes row = change == null ? stored.header(key).row() : change.orElse(Bytes.EMPTY);
         return row.isEmpty() ? null : row;
     }
@@ -260,6 +212,13 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         if (++undeclaredFetches > SMALL_FETCHES_MAX && !keys.work().isLarge()) {
             throw LimitExceeded.ofWideRequest();
         }
+        try {
+            // a key is cached here and by the run
+            new RequestSize(stored.keyBytes(), 2L * (stored.keyCount() + missing.size()))
+                    .requireMemory();
+        } catch (RefusedException tooMany) {
+            throw new LimitExceeded(String.valueOf(tooMany.getMessage()));
+        }
         stored.fetchUndeclared(missing);
     }
 
@@ -268,22 +227,9 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         return Objects.requireNonNull(receivers).count(channel, isSharded);
     }
 
-    /// The highest bit separates these stamps from those of log entries. The time lies between the
-    /// slot's lock and its release, so no other transaction has it for this slot.
     @Override
     public long newStamps(Bytes key, int count) {
-        int slot = StepKeys.slotOf(key);
-        if (stampMicros <= access.stampOf(slot) || usedStamps + count > STAMPS) {
-            stampMicros = access.nextMicros();
-            usedStamps = 0;
-        }
-        long stamp =
-                Long.MIN_VALUE
-                        + (stampMicros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * STAMPS
-                        + usedStamps;
-        usedStamps += count;
-        stored.addCollection(slot, stamp, count, /* isStored= */ false);
-        return stamp;
+        return rows.newStamps(StepKeys.slotOf(key), count);
     }
 
     @Override

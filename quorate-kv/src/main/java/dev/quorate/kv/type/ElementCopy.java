@@ -1,7 +1,6 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RankIndex;

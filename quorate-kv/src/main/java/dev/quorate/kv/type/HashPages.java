@@ -5,7 +5,6 @@ import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.FieldOrder;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;

@@ -6,12 +6,11 @@ import static dev.quorate.types.ClusterVersion.V4;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

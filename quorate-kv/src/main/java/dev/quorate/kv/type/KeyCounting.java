@@ -28,24 +28,25 @@ public final class KeyCounting {
     public Reply count(KvQuery.Count query) {
         BitSet counted = query.vshards().toBitSet();
         BitSet others = new BitSet();
-        keys.visitShardRows((row, leftover) -> {
-            switch (row.state()) {
-                case OWNED, FROZEN -> others.set(row.vshard().value());
-                case RECEIVING, AWAY -> {
-                    counted.clear(row.vshard().value());
-                    others.set(
-                            row.vshard().value(),
-                            row.state() == ShardRow.State.RECEIVING || !leftover.isEmpty());
-                }
-                case PAUSED, UNCHANGED -> {}
-            }
-        });
+        keys.kept()
+                .visitShardRows((row, leftover) -> {
+                    switch (row.state()) {
+                        case OWNED, FROZEN -> others.set(row.vshard().value());
+                        case RECEIVING, AWAY -> {
+                            counted.clear(row.vshard().value());
+                            others.set(
+                                    row.vshard().value(),
+                                    row.state() == ShardRow.State.RECEIVING || !leftover.isEmpty());
+                        }
+                        case PAUSED, UNCHANGED -> {}
+                    }
+                });
         others.andNot(counted);
         long[] visited = keysOf(query.isAll() ? others : counted);
         DatabaseSizes sizes = DatabaseSizes.NONE;
         for (int number = 0; number < Database.COUNT; number++) {
             Database database = new Database(number);
-            long count = query.isAll() ? keys.count(database) - visited[number] : visited[number];
+            long count = query.isAll() ? keys.count(number) - visited[number] : visited[number];
             if (count != 0) {
                 sizes =
                         sizes.with(

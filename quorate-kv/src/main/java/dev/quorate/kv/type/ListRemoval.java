@@ -1,7 +1,6 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
 import java.util.BitSet;
@@ -86,13 +85,13 @@ final class ListRemoval {
 
     private void write(long from, List<Bytes> values) {
         for (int i = 0; i < values.size(); i++) {
-            keys.putField(key, list, Lists.name(position(from + i)), values.get(i));
+            keys.putField(key, list, Cell.listElement(position(from + i)), values.get(i));
         }
     }
 
     private void clear(long from, long to) {
         for (long offset = from; offset < to; offset++) {
-            keys.removeField(key, list, Lists.name(position(offset)));
+            keys.removeField(key, list, Cell.listElement(position(offset)));
             elements.checkTaken(offset - from);
         }
     }
@@ -113,9 +112,9 @@ final class ListRemoval {
         long[] at = {from};
         Keyspace.KeyVisitor rows = (_, value) -> visitor.element(at[0]++, value) && at[0] < to;
         if (isBack) {
-            keys.visitFieldsBack(key, list, Lists.name(position(from) + 1), rows);
+            keys.visitFieldsBack(key, list, Cell.listElement(position(from) + 1), rows);
         } else {
-            keys.visitFields(key, list, Lists.name(position(from)), rows);
+            keys.visitFields(key, list, Cell.listElement(position(from)), rows);
         }
     }
 }

@@ -6,19 +6,18 @@ import static dev.quorate.types.ClusterVersion.V2;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.types.Bytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -289,13 +288,6 @@ public final class Lists {
         }
     }
 
-    /// The name of the element at a position.
-    public static Bytes name(long position) {
-        // so that negative positions sort first
-        return Bytes.wrap(
-                ByteBuffer.allocate(Long.BYTES).putLong(position ^ Long.MIN_VALUE).array());
-    }
-
     private interface ElementVisitor {
         boolean element(Bytes value);
     }
@@ -308,7 +300,7 @@ public final class Lists {
         keys.visitFields(
                 key,
                 list,
-                name(list.first() + from),
+                Cell.listElement(list.first() + from),
                 (_, value) -> visitor.element(value) && --left[0] > 0);
     }
 
@@ -316,7 +308,7 @@ public final class Lists {
         long index = position < 0 ? list.fields() + position : position;
         return index < 0 || index >= list.fields()
                 ? null
-                : keys.field(key, list, name(list.first() + index));
+                : keys.field(key, list, Cell.listElement(list.first() + index));
     }
 
     private Reply push(boolean atHead, boolean mayCreate) {
@@ -333,7 +325,7 @@ public final class Lists {
         long size = list.fields();
         for (Bytes value : values) {
             first -= atHead ? 1 : 0;
-            keys.putField(key, list, name(atHead ? first : first + size), value);
+            keys.putField(key, list, Cell.listElement(atHead ? first : first + size), value);
             size++;
         }
         Cell changed = Cell.list(list.stamp(), size, first, list.expiryMicros());
@@ -357,7 +349,7 @@ public final class Lists {
         Elements.Collected taken = new Elements.Collected(keys.semantics());
         for (long i = 0; i < count; i++) {
             long position = list.first() + (atHead ? i : list.fields() - 1 - i);
-            Bytes value = keys.field(key, list, name(position));
+            Bytes value = keys.field(key, list, Cell.listElement(position));
             if (keys.semantics().honoursCounts()) {
                 taken.add(value == null ? Bytes.EMPTY : value);
             } else {
@@ -365,7 +357,10 @@ public final class Lists {
             }
         }
         for (long i = 0; i < count; i++) {
-            keys.removeField(key, list, name(list.first() + (atHead ? i : list.fields() - 1 - i)));
+            keys.removeField(
+                    key,
+                    list,
+                    Cell.listElement(list.first() + (atHead ? i : list.fields() - 1 - i)));
             elements.checkTaken(i);
         }
         shrink(key, list, atHead ? count : 0, list.fields() - count);
@@ -471,7 +466,7 @@ public final class Lists {
         if (index < 0 || index >= list.fields()) {
             return new Reply.Failure("ERR index out of range");
         }
-        keys.putField(key, list, name(list.first() + index), value);
+        keys.putField(key, list, Cell.listElement(list.first() + index), value);
         keys.put(key, list);
         return Reply.OK;
     }
@@ -507,9 +502,9 @@ public final class Lists {
         long first = list.first() - (shiftsHead ? 1 : 0);
         long start = shiftsHead ? first : first + index + 1;
         for (int i = 0; i < shifted.size(); i++) {
-            keys.putField(key, list, name(start + i), shifted.get(i));
+            keys.putField(key, list, Cell.listElement(start + i), shifted.get(i));
         }
-        keys.putField(key, list, name(first + index), value);
+        keys.putField(key, list, Cell.listElement(first + index), value);
         keys.put(key, Cell.list(list.stamp(), size + 1, first, list.expiryMicros()));
         return new Reply.Int(size + 1);
     }
@@ -567,10 +562,10 @@ public final class Lists {
             kept.removeIf(element -> isRemoved(element));
             long position = list.first() + start;
             for (Bytes element : kept) {
-                keys.putField(key, list, name(position++), element);
+                keys.putField(key, list, Cell.listElement(position++), element);
             }
             for (long i = 0; i < removed; i++) {
-                keys.removeField(key, list, name(position + i));
+                keys.removeField(key, list, Cell.listElement(position + i));
             }
             shrink(key, list, 0, list.fields() - removed);
         }
@@ -598,20 +593,21 @@ public final class Lists {
         boolean isUnlimited = keys.semantics().honoursCounts();
         if (kept.count() == 0) {
             keys.remove(key);
-        } else if (kept.count() < removed && (kept.count() <= Elements.MOVED_MAX || !isUnlimited)) {
+        } else if (kept.count() < removed
+                && (kept.count() <= Semantics.MOVED_MAX || !isUnlimited)) {
             // the others are removed later, like those of a removed list
             List<Bytes> values = part(key, list, kept.first(), kept.count());
             Cell fresh = Cell.list(keys.newStamp(key, now), 0, 0, list.expiryMicros());
             push(key, fresh, values, false);
         } else if (removed > 0) {
-            if (removed > Elements.MOVED_MAX && !isUnlimited) {
+            if (removed > Semantics.MOVED_MAX && !isUnlimited) {
                 throw new LimitExceeded(
-                        "ERR this command can remove at most " + Elements.MOVED_MAX + " elements");
+                        "ERR this command can remove at most " + Semantics.MOVED_MAX + " elements");
             }
             for (long i = 0; i < list.fields(); i++) {
                 i = i == kept.first() ? i + kept.count() : i;
                 if (i < list.fields()) {
-                    keys.removeField(key, list, name(list.first() + i));
+                    keys.removeField(key, list, Cell.listElement(list.first() + i));
                     elements.checkTaken(i < kept.first() ? i : i - kept.count());
                 }
             }

@@ -57,7 +57,12 @@ public final class Publications {
 
     private Reply publish(boolean isSharded) {
         Bytes channel = call.words().next();
-        call.keys().publish(channel, new PublishedMessage(isSharded, call.words().next()));
+        Bytes content = call.words().next();
+        call.keys()
+                .publish(
+                        channel,
+                        new PublishedMessage(isSharded, content).encode(),
+                        content.length());
         return new Reply.Int(0);
     }
 }

@@ -6,14 +6,13 @@ import static dev.quorate.types.ClusterVersion.V2;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.request.Blocking;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.kv.request.ReplySize;
 import dev.quorate.kv.type.ScoreRanges.Syntax;
 import dev.quorate.types.Bytes;

@@ -2,9 +2,9 @@ package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
@@ -263,7 +263,7 @@ final class StreamClaims {
         StreamRows rows = group.rows();
         List<Claim> claims = new ArrayList<>();
         StreamEntries room = new StreamEntries(keys.semantics());
-        long most = Math.min(count, Elements.MOVED_MAX);
+        long most = Math.min(count, Semantics.MOVED_MAX);
         boolean withContent = !onlyIds;
         int[] visited = {0};
         StreamId[] next = {StreamId.ZERO};

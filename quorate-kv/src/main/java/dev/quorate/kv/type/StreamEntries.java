@@ -1,7 +1,6 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.types.Bytes;
@@ -30,7 +29,7 @@ final class StreamEntries {
     boolean hasRoom(Bytes content) {
         // the content begins with the number of its parts
         long size = ENTRY_BYTES + content.length() + content.asBuffer().getInt() * PART_BYTES;
-        if (bytes + size > bytesMax || count == Elements.MOVED_MAX) {
+        if (bytes + size > bytesMax || count == Semantics.MOVED_MAX) {
             return false;
         }
         bytes += size;
@@ -45,7 +44,7 @@ final class StreamEntries {
                     "ERR the answer exceeds "
                             + bytesMax
                             + " bytes or "
-                            + Elements.MOVED_MAX
+                            + Semantics.MOVED_MAX
                             + " entries: use COUNT");
         }
     }

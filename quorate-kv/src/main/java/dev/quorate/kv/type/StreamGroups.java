@@ -4,7 +4,6 @@ import dev.quorate.api.NotYet;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.request.StreamReading;

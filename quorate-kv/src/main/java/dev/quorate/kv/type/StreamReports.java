@@ -2,7 +2,6 @@ package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.types.Bytes;

@@ -1,6 +1,5 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.keyspace.Elements;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Semantics;
@@ -126,7 +125,7 @@ final class StreamTrim {
     }
 
     private int removedMax() {
-        return isApproximate || semantics.honoursCounts() ? REMOVED_MAX : Elements.MOVED_MAX;
+        return isApproximate || semantics.honoursCounts() ? REMOVED_MAX : Semantics.MOVED_MAX;
     }
 
     private LimitExceeded tooMany() {

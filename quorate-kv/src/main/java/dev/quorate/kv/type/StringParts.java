@@ -6,7 +6,7 @@ import static dev.quorate.types.ClusterVersion.V2;
 
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
@@ -14,7 +14,6 @@ import dev.quorate.kv.request.AclCategory;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFamily;
 import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.KeyEvent;
 import dev.quorate.types.Bytes;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

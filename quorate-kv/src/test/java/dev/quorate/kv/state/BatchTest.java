@@ -7,7 +7,7 @@ import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.type.Elements;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.keyspace.Elements;
+import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -42,7 +42,7 @@ class RefusedCommandsTest {
     /// Adds more elements than one command may store before cluster version 4.
     private static void fill(TestMachine test, String command) {
         List<Bytes> words = new ArrayList<>(call(command).words());
-        for (int i = 0; i <= Elements.MOVED_MAX; i++) {
+        for (int i = 0; i <= Semantics.MOVED_MAX; i++) {
             if (command.startsWith("zadd")) {
                 words.add(Bytes.utf8("0"));
             }

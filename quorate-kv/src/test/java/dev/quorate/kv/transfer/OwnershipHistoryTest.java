@@ -35,7 +35,7 @@ class OwnershipHistoryTest {
     void aStoredRowCountsUnlessItIsAFirstArrival(State state, long earlierEpoch, boolean counts) {
         Keyspace keys =
                 new Keyspace(new MemoryEngine(), new Rows(new GroupId(3), 0), new KeyChanges());
-        keys.remember(row(state, earlierEpoch), Bytes.EMPTY);
+        keys.kept().remember(row(state, earlierEpoch), Bytes.EMPTY);
         keys.write();
 
         history.load(keys);

@@ -1,0 +1,138 @@
+package dev.quorate.kv.fetch;
+
+import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.keyspace.HeldKeys;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.transfer.RowWrites;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.Workspace;
+import dev.quorate.service.Change;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The private copy of rows on which one run of a transaction works. Rows are fetched when they are
+/// read, and only changed ones are committed. Not thread-safe.
+public final class RowWorkspace implements Workspace {
+    /// Stamps that each slot has for one microsecond.
+    private static final int STAMPS = 64;
+
+    private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
+
+    private record Report(int slot, KeyChanges.Feed feed, Change change) {}
+
+    private final SlotAccess access;
+    private final FetchedRows stored;
+    private final Keyspace keys;
+    private final ScratchEngine copy;
+    private final KeyChanges changes = new KeyChanges();
+    private final List<Report> reports = new ArrayList<>();
+    private int savedReports;
+    private boolean hasUnsaved;
+    private long stampMicros;
+    private int usedStamps;
+
+    /// @param held null if the run uses only entities
+    public RowWorkspace(SlotAccess access, @Nullable HeldKeys held) {
+        this.access = access;
+        stored = new FetchedRows(access);
+        copy = new ScratchEngine(stored);
+        keys = new Keyspace(copy, FetchedRows.ROWS, changes, held);
+    }
+
+    /// The rows with the changes of the run.
+    public Keyspace keys() {
+        return keys;
+    }
+
+    /// The rows without them.
+    public FetchedRows stored() {
+        return stored;
+    }
+
+    /// The changes before the savepoint; empty values for removed rows.
+    public Map<Bytes, Optional<Bytes>> saved() {
+        return copy.changes();
+    }
+
+    /// Must be called after each write.
+    ///
+    /// @param home the slot whose group publishes its messages
+    public void wrote(int home) {
+        hasUnsaved = true;
+        for (KeyChanges.Feed feed : FEEDS) {
+            for (Change change : changes.take(feed)) {
+                reports.add(
+                        new Report(
+                                feed == KeyChanges.Feed.MESSAGES
+                                        ? home
+                                        : KeySlot.of(change.key().toByteArray()),
+                                feed,
+                                change));
+            }
+        }
+    }
+
+    @Override
+    public void savepoint() {
+        if (hasUnsaved) {
+            keys.write();
+            hasUnsaved = false;
+        }
+        savedReports = reports.size();
+    }
+
+    @Override
+    public void rollBack() {
+        keys.undo();
+        FEEDS.forEach(changes::take);
+        reports.subList(savedReports, reports.size()).clear();
+    }
+
+    @Override
+    public List<SlotBytes> writes() {
+        savepoint();
+        List<SlotBytes> commands = new ArrayList<>();
+        Map<Integer, RowWrites> bySlot = new LinkedHashMap<>();
+        Function<Integer, RowWrites> begin =
+                slot -> new RowWrites(slot, command -> commands.add(new SlotBytes(slot, command)));
+        for (Report report : reports) {
+            bySlot.computeIfAbsent(report.slot(), begin).report(report.feed(), report.change());
+        }
+        copy.changes()
+                .forEach((row, value) -> {
+                    if (Rows.shardOf(row) >= 0) {
+                        bySlot.computeIfAbsent(stored.slotOf(row), begin)
+                                .row(row, value.orElse(null));
+                    }
+                });
+        bySlot.values().forEach(RowWrites::flush);
+        return commands;
+    }
+
+    /// The highest bit separates these stamps from those of log entries. The time lies between the
+    /// slot's lock and its release, so no other transaction has it for this slot.
+    public long newStamps(int slot, int count) {
+
+        if (stampMicros <= access.stampOf(slot) || usedStamps + count > STAMPS) {
+            stampMicros = access.nextMicros();
+            usedStamps = 0;
+        }
+        long stamp =
+                Long.MIN_VALUE
+                        + (stampMicros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * STAMPS
+                        + usedStamps;
+        usedStamps += count;
+        stored.addCollection(slot, stamp, count, /* isStored= */ false);
+        return stamp;
+    }
+}

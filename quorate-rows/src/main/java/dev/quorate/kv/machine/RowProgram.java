@@ -1,0 +1,40 @@
+package dev.quorate.kv.machine;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.util.List;
+
+/// The commands and queries of a [RowMachine]: those of Redis, or the messages of entities. An
+/// instance works on one [dev.quorate.kv.keyspace.Keyspace].
+///
+/// The methods for slots and vShards are those of [dev.quorate.api.TransactionalStateMachine], but
+/// may throw [dev.quorate.types.MalformedBytes].
+public interface RowProgram {
+    /// Whether a command or query is for this program.
+    boolean accepts(Bytes request);
+
+    /// Executes a write, and returns its result.
+    Bytes apply(StateMachine.Command command);
+
+    /// Executes a query.
+    ///
+    /// @param nowMicros wall clock, for display only
+    Bytes query(Bytes query, long logMicros, long nowMicros);
+
+    SlotSet slotsOf(Bytes command);
+
+    SlotSet slotsOfQuery(Bytes query);
+
+    default List<VShardId> vshardsOf(Bytes command) {
+        return slotsOf(command).vshards();
+    }
+
+    default List<VShardId> vshardsOfQuery(Bytes query) {
+        return slotsOfQuery(query).vshards();
+    }
+
+    /// See [dev.quorate.api.ShardedStateMachine#backupFormats].
+    List<String> backupFormats();
+}

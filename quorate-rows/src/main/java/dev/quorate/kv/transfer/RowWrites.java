@@ -1,0 +1,114 @@
+package dev.quorate.kv.transfer;
+
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.service.Change;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.MalformedBytes;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The commands that store what a transaction has changed in one slot: rows, and what watches and
+/// subscribers receive. Not thread-safe.
+public final class RowWrites {
+    private static final int COMMAND_BYTES = 512 << 10;
+
+    /// As for a Redis write of cluster version 4, with an opcode of its own. Rows have no
+    /// semantics, so it is the same in all versions.
+    private static final Bytes HEADER = Bytes.wrap(new byte[] {2, 4, 22});
+
+    private static final int REMOVE = 0;
+    private static final int PUT = 1;
+    private static final int REPORT = 2;
+    private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
+
+    private final int slot;
+    private final Consumer<Bytes> commands;
+    private @Nullable BytesWriter open;
+
+    /// @param commands receives each command when it is full, and the last one at [#flush]
+    public RowWrites(int slot, Consumer<Bytes> commands) {
+        this.slot = slot;
+        this.commands = commands;
+    }
+
+    /// Adds a row; null removes it.
+    public void row(Bytes row, @Nullable Bytes value) {
+        BytesWriter out = next(value == null ? REMOVE : PUT).bytes(Rows.suffix(row));
+        if (value != null) {
+            out.bytes(value);
+        }
+    }
+
+    /// Adds a change, an event or a message.
+    public void report(KeyChanges.Feed feed, Change change) {
+        next(REPORT).choice(FEEDS, feed).bytes(change.key()).bytes(change.content());
+    }
+
+    private BytesWriter next(int kind) {
+        if (open == null || open.length() >= COMMAND_BYTES) {
+            flush();
+            open = header().i32(slot);
+        }
+        return open.u8(kind);
+    }
+
+    /// Ends the present command.
+    public void flush() {
+        if (open != null) {
+            commands.accept(open.finish());
+            open = null;
+        }
+    }
+
+    /// Reads the slot of a command or a [RowQuery].
+    public static int slotOf(BytesReader in) {
+        int slot = in.i32();
+        if (slot < 0 || slot >= KeySlot.COUNT) {
+            throw new MalformedBytes("slot " + slot);
+        }
+        return slot;
+    }
+
+    /// Executes a command.
+    ///
+    /// @param in see [RowWrites#body]
+    public static void apply(BytesReader in, Keyspace keys, KeyChanges changes) {
+        slotOf(in);
+        while (in.hasMore()) {
+            switch (in.below(REPORT + 1)) {
+                case REMOVE -> keys.store(in.bytes(), null);
+                case PUT -> keys.store(in.bytes(), in.bytes());
+                default -> changes.replay(in.choice(FEEDS), in.bytes(), in.bytes());
+            }
+        }
+    }
+
+    /// Begins a command.
+    public static BytesWriter header() {
+        return new BytesWriter().raw(HEADER.toByteArray(), HEADER.length());
+    }
+
+    /// What follows the [#header]; null for another command.
+    public static @Nullable BytesReader body(Bytes command) {
+        return after(HEADER, command);
+    }
+
+    static @Nullable BytesReader after(Bytes header, Bytes encoded) {
+        for (int i = 0; i < header.length(); i++) {
+            if (i == encoded.length() || encoded.at(i) != header.at(i)) {
+                return null;
+            }
+        }
+        BytesReader in = new BytesReader(encoded);
+        for (int i = 0; i < header.length(); i++) {
+            in.u8();
+        }
+        return in;
+    }
+}

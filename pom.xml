@@ -18,6 +18,7 @@
     <module>quorate-bom</module>
     <module>checks</module>
     <module>quorate-fuzz</module>
+    <module>quorate-messages</module>
     <module>quorate-core</module>
     <module>quorate-storage</module>
     <module>quorate-transport</module>
@@ -27,6 +28,7 @@
     <module>quorate-kv</module>
     <module>quorate-admin</module>
     <module>quorate-sim</module>
+    <module>quorate-entities</module>
     <module>quorate-kv-sim</module>
     <module>quorate-query</module>
     <module>quorate-app</module>
@@ -430,7 +432,10 @@
                 <include>dev/quorate/api/*.java</include>
                 <include>dev/quorate/check/*.java</include>
                 <include>dev/quorate/core/*.java</include>
-                <include>dev/quorate/kv/*.java</include>
+                <include>dev/quorate/entities/*.java</include>
+              <include>dev/quorate/entity/*.java</include>
+              <include>dev/quorate/message/*.java</include>
+              <include>dev/quorate/kv/*.java</include>
                 <include>dev/quorate/metadata/*.java</include>
                 <include>dev/quorate/node/*.java</include>
                 <include>dev/quorate/node/config/*.java</include>

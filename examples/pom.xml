@@ -19,6 +19,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-entities</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-kv-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-node</artifactId>
     </dependency>
     <dependency>

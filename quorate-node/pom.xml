@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-messages</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-core</artifactId>
     </dependency>
     <dependency>

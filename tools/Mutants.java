@@ -222,6 +222,9 @@ final class Mutants {
         Path home = WORK.resolve(name);
         StringBuilder classPath =
                 new StringBuilder(home.resolve("classes") + ":target/test-classes");
+        // most tests of rows use the commands of Redis
+        boolean isRows = module.equals("quorate-rows");
+        classPath.append(isRows ? ":../quorate-rows/target/test-classes" : "");
         for (String own : System.getProperty("java.class.path").split(":")) {
             classPath.append(':').append(Path.of(own).toAbsolutePath());
         }
@@ -242,7 +245,7 @@ final class Mutants {
         Path output = home.resolve("output");
         ProcessBuilder process =
                 new ProcessBuilder(command)
-                        .directory(Path.of(module).toFile())
+                        .directory(Path.of(isRows ? "quorate-kv" : module).toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         process.environment().put("LC_ALL", "C.UTF-8");

@@ -15,11 +15,13 @@ module dev.quorate.core {
     exports dev.quorate.service;
     exports dev.quorate.types;
     exports dev.quorate.backup to
+            dev.quorate.entities,
             dev.quorate.admin,
             dev.quorate.kv,
             dev.quorate.rows,
             dev.quorate.node;
     exports dev.quorate.boundary to
+            dev.quorate.entities,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.coordination to
@@ -42,6 +44,7 @@ module dev.quorate.core {
     exports dev.quorate.metadata.rules to
             dev.quorate.node;
     exports dev.quorate.read to
+            dev.quorate.entities,
             dev.quorate.admin,
             dev.quorate.kv,
             dev.quorate.rows,
@@ -65,6 +68,7 @@ module dev.quorate.core {
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.transaction to
+            dev.quorate.entities,
             dev.quorate.admin,
             dev.quorate.kv,
             dev.quorate.rows,

@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 /// `com.fasterxml.jackson.databind`.
 @NullMarked
 module dev.quorate.node {
+    requires transitive dev.quorate.message;
     requires transitive dev.quorate.storage;
     requires transitive dev.quorate.transport;
     requires transitive com.fasterxml.jackson.databind;
@@ -15,14 +16,19 @@ module dev.quorate.node {
     requires org.jctools.core;
     requires org.slf4j;
 
+    exports dev.quorate.entity;
     exports dev.quorate.node;
     exports dev.quorate.node.config;
     exports dev.quorate.node.coordination;
     exports dev.quorate.node.directory;
     exports dev.quorate.node.identity;
+    exports dev.quorate.entity.wire to
+            dev.quorate.entities;
     exports dev.quorate.node.backup to
-            dev.quorate.admin;
+            dev.quorate.admin,
+            dev.quorate.entities;
     exports dev.quorate.node.call to
+            dev.quorate.entities,
             dev.quorate.sim;
     exports dev.quorate.node.health to
             com.fasterxml.jackson.databind,
@@ -36,8 +42,11 @@ module dev.quorate.node {
     exports dev.quorate.node.query to
             dev.quorate.sim;
     exports dev.quorate.node.recovery to
+            dev.quorate.entities,
+            dev.quorate.rows,
             quorate.app;
     exports dev.quorate.node.transaction to
+            dev.quorate.entities,
             dev.quorate.kv,
             dev.quorate.rows,
             dev.quorate.sim;

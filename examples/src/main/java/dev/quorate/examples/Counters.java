@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A number per key: the whole program of the README.
+/// A number per key, as a service on the heap; [Counter] is the same as an entity.
 public final class Counters implements ServiceState<Long, Void, Long, Map<String, Long>> {
     static final Service<Long, Void, Long> SERVICE = Json.service("counters", Counters::new);
 

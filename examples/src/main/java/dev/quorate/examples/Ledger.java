@@ -1,156 +1,143 @@
 package dev.quorate.examples;
 
-import dev.quorate.node.Json;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityHandle;
+import dev.quorate.entity.EntityView;
+import dev.quorate.entity.Sorted;
+import dev.quorate.message.Read;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
+import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.ServiceClient;
-import dev.quorate.service.CommandRefused;
-import dev.quorate.service.Service;
-import dev.quorate.service.ServiceCommand;
-import dev.quorate.service.Services;
-import dev.quorate.service.Since;
-import dev.quorate.service.TransactionalState;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/// Books with accounts between which money moves: never lost, never doubled, never overdrawn.
+/// Books with accounts between which money moves: never lost, never doubled, never overdrawn. A
+/// book is an entity: its accounts are a collection, and its value is their total.
 ///
 /// Commands: `open BOOK ACCOUNT AMOUNT`, `move BOOK FROM TO AMOUNT`, `show BOOK`; and across books,
 /// which may be in different groups, `transfer BOOK FROM BOOK TO AMOUNT` and `total`.
-public final class Ledger
-        implements TransactionalState<
-                Ledger.Entry, Void, Map<String, Long>, Map<String, SortedMap<String, Long>>> {
-    static final Service<Entry, Void, Map<String, Long>> SERVICE =
-            Json.service("ledger", Ledger::new);
+public final class Ledger {
+    record Open(String account, long amount) implements Write<Long> {}
 
-    private final Map<String, SortedMap<String, Long>> books = new TreeMap<>();
+    record Move(String from, String to, long amount) implements Write<Long> {}
 
-    /// What can be entered into a book.
-    sealed interface Entry {
-        record Open(String account, long amount) implements Entry {}
+    record Withdraw(String account, long amount) implements Write<Long> {}
 
-        record Move(String from, String to, long amount) implements Entry {}
+    record Deposit(String account, long amount) implements Write<Long> {}
 
-        @Since(2)
-        record Withdraw(String account, long amount) implements Entry {}
+    record Show(int limit) implements Read<Map<String, Long>> {}
 
-        @Since(2)
-        record Deposit(String account, long amount) implements Entry {}
+    record Total() implements Read<Long> {}
+
+    record Overdrawn(String account, long balance) {}
+
+    static final Sorted<String, Long> ACCOUNTS = Sorted.of("accounts", String.class, Long.class);
+
+    static final Entity<Long> BOOK =
+            Entity.of("book", 0L)
+                    .with(ACCOUNTS)
+                    .onWrite(
+                            Open.class,
+                            (book, open) ->
+                                    book.get(ACCOUNTS, open.account())
+                                            .orElseGet(() ->
+                                                    add(
+                                                            book,
+                                                            open.account(),
+                                                            checked(open.amount()))))
+                    .onWrite(Move.class, Ledger::move)
+                    .onWrite(
+                            Withdraw.class,
+                            (book, out) -> add(book, out.account(), -checked(out.amount())))
+                    .onWrite(Deposit.class, Ledger::deposit)
+                    .onRead(Show.class, Ledger::accounts)
+                    .onRead(Total.class, (book, _) -> book.get());
+
+    private Ledger() {}
+
+    private static long move(EntityHandle<Long> book, Move move) {
+        add(book, move.from(), -checked(move.amount()));
+        return add(book, move.to(), move.amount());
     }
 
-    @Override
-    public Map<String, Long> apply(ServiceCommand<Entry> command) {
-        SortedMap<String, Long> book = books.computeIfAbsent(command.key(), _ -> new TreeMap<>());
-        switch (command.command()) {
-            case Entry.Open(String account, long amount) -> book.putIfAbsent(account, amount);
-            case Entry.Move(String from, String to, long amount) -> {
-                withdraw(book, from, amount);
-                book.merge(to, amount, Long::sum);
-            }
-            case Entry.Withdraw(String account, long amount) -> withdraw(book, account, amount);
-            case Entry.Deposit(String account, long amount) -> {
-                if (!book.containsKey(account)) {
-                    throw new CommandRefused("there is no account " + account);
-                }
-                book.merge(account, amount, Math::addExact);
-            }
+    private static long deposit(EntityHandle<Long> book, Deposit in) {
+        if (book.get(ACCOUNTS, in.account()).isEmpty()) {
+            throw new Refusal("there is no account " + in.account());
         }
-        return book;
+        return add(book, in.account(), checked(in.amount()));
     }
 
-    private static void withdraw(Map<String, Long> book, String account, long amount) {
-        if (amount < 0 || book.getOrDefault(account, 0L) < amount) {
-            throw new CommandRefused(account + " has only " + book.getOrDefault(account, 0L));
+    private static long checked(long amount) {
+        if (amount < 0) {
+            throw new Refusal("an amount must not be negative");
         }
-        book.merge(account, -amount, Long::sum);
+        return amount;
     }
 
-    @Override
-    public Map<String, Long> query(String book, Void unused) {
-        return books.getOrDefault(book, new TreeMap<>());
+    private static long add(EntityHandle<Long> book, String account, long amount) {
+        long balance = book.get(ACCOUNTS, account).orElse(0L);
+        if (balance < -amount) {
+            throw new Refusal(new Overdrawn(account, balance));
+        }
+        book.set(Math.addExact(book.get(), amount));
+        book.put(ACCOUNTS, account, balance + amount);
+        return balance + amount;
     }
 
-    @Override
-    public Map<String, SortedMap<String, Long>> save() {
-        return books;
-    }
-
-    @Override
-    public void load(Map<String, SortedMap<String, Long>> saved) {
-        books.putAll(saved);
-    }
-
-    @Override
-    public Collection<String> keys() {
-        return books.keySet();
-    }
-
-    @Override
-    public Map<String, SortedMap<String, Long>> save(String book) {
-        return Map.of(book, books.getOrDefault(book, new TreeMap<>()));
-    }
-
-    @Override
-    public void add(Map<String, SortedMap<String, Long>> saved) {
-        books.putAll(saved);
-    }
-
-    @Override
-    public void remove(String book) {
-        books.remove(book);
+    private static Map<String, Long> accounts(EntityView<Long> book, Show show) {
+        return book.range(ACCOUNTS).limit(show.limit()).entries().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /// Runs one node; see [ExampleNode].
     public static void main(String[] args) throws Exception {
-        ExampleNode.run(args, Services.of(SERVICE), Ledger::commands);
+        ExampleNode.run(args, Entities.of(BOOK), Ledger::commands);
     }
 
     static ExampleNode.Commands commands(Quorate node) {
-        ServiceClient<Entry, Void, Map<String, Long>> ledger = node.service(SERVICE);
-        return words ->
-                switch (words.getFirst()) {
-                    case "open" ->
-                            ledger.write(
-                                            words.get(1),
-                                            new Entry.Open(
-                                                    words.get(2), Long.parseLong(words.get(3))))
-                                    .toString();
-                    case "move" ->
-                            ledger.write(
-                                            words.get(1),
-                                            new Entry.Move(
-                                                    words.get(2),
-                                                    words.get(3),
-                                                    Long.parseLong(words.get(4))))
-                                    .toString();
-                    case "transfer" -> transfer(node, words).toString();
-                    case "total" -> Long.toString(total(node));
-                    default -> ledger.read(words.get(1)).toString();
-                };
+        return words -> {
+            if (words.getFirst().equals("total")) {
+                return Long.toString(total(node));
+            }
+            try {
+                return execute(node, words).toString();
+            } catch (Refusal refusal) {
+                throw refusal.reason(Overdrawn.class)
+                        .map(one -> new Refusal(one.account() + " has only " + one.balance()))
+                        .orElse(refusal);
+            }
+        };
     }
 
-    /// Moves money between two books, and returns the first one.
-    private static Map<String, Long> transfer(Quorate node, List<String> words) {
-        String source = words.get(1);
-        String target = words.get(3);
-        long amount = Long.parseLong(words.get(5));
-        return node.transact(
-                List.of(source, target),
-                tx -> {
-                    tx.write(SERVICE, source, new Entry.Withdraw(words.get(2), amount));
-                    tx.write(SERVICE, target, new Entry.Deposit(words.get(4), amount));
-                    return tx.read(SERVICE, source);
-                });
+    private static Map<String, Long> execute(Quorate node, List<String> words) {
+        EntityRef book = node.entity(BOOK, words.get(1));
+        switch (words.getFirst()) {
+            case "open" -> book.ask(new Open(words.get(2), Long.parseLong(words.get(3))));
+            case "move" ->
+                    book.ask(new Move(words.get(2), words.get(3), Long.parseLong(words.get(4))));
+            case "transfer" ->
+                    node.transact(
+                            List.of(words.get(1), words.get(3)),
+                            tx -> {
+                                long amount = Long.parseLong(words.get(5));
+                                tx.ask(BOOK, words.get(1), new Withdraw(words.get(2), amount));
+                                return tx.ask(
+                                        BOOK, words.get(3), new Deposit(words.get(4), amount));
+                            });
+            default -> {}
+        }
+        return book.ask(new Show(100));
     }
 
     /// The money in all books at one moment.
-    @SuppressWarnings("NullAway") // the only value of Void is null
     private static long total(Quorate node) {
-        return node.snapshot(all -> all.readEachKey(SERVICE, null)).values().stream()
-                .flatMap(book -> book.values().stream())
-                .mapToLong(Long::longValue)
-                .sum();
+        return node.snapshot(moment -> {
+            try (var books = node.entities(BOOK).at(moment).askEach(new Total())) {
+                return books.mapToLong(Map.Entry::getValue).sum();
+            }
+        });
     }
 }

@@ -86,7 +86,7 @@ class LedgerDisasterIT {
                         "--dir",
                         survivor,
                         "--machines",
-                        Ledger.class.getName() + "#SERVICE",
+                        ServiceLedger.class.getName() + "#SERVICE",
                         "--class-path",
                         classesOfExamples());
         assertThat(quorate(0, "recover", "--dir", survivor, "--apply", "--lost", "2,3"))
@@ -200,11 +200,12 @@ class LedgerDisasterIT {
     }
 
     private static Path classesOfExamples() throws URISyntaxException {
-        return Path.of(Ledger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return Path.of(
+                ServiceLedger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     /// Runs the command, without the jar of the examples.
-    private static String quorate(int exitCode, Object... arguments) throws Exception {
+    static String quorate(int exitCode, Object... arguments) throws Exception {
         String classPath =
                 Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                         .filter(entry -> !entry.contains("/examples/"))

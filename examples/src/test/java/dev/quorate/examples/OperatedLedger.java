@@ -20,12 +20,12 @@ public final class OperatedLedger {
     public static void main(String[] args) throws Exception {
         ExampleNode.run(
                 args,
-                Services.of(Ledger.SERVICE),
+                Services.of(ServiceLedger.SERVICE),
                 node -> commands(node, Path.of(args[0], "node-" + args[1])));
     }
 
     private static ExampleNode.Commands commands(Quorate node, Path directory) {
-        ExampleNode.Commands ledger = Ledger.commands(node);
+        ExampleNode.Commands ledger = ServiceLedger.commands(node);
         List<String> catalog = new CopyOnWriteArrayList<>();
         var _ =
                 node.catalog()

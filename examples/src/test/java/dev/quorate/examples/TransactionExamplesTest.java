@@ -3,6 +3,7 @@ package dev.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.entities.Entities;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.service.Services;
@@ -68,7 +69,7 @@ class TransactionExamplesTest {
     @Test
     @Tag("full")
     void transfersBetweenBooksKeepTheTotal() {
-        try (Quorate node = Quorate.startSingle(directory, Services.of(Ledger.SERVICE))) {
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(Ledger.BOOK))) {
             ExampleNode.Commands ledger = Ledger.commands(node);
             IntStream.range(0, 8).forEach(book -> run(ledger, "open b" + book + " cash 100"));
             assertThat(run(ledger, "transfer b0 cash b1 unknown 5"))

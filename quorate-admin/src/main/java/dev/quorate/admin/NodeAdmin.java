@@ -17,6 +17,7 @@ import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.Diagnostics;
 import dev.quorate.admin.http.DiagnosticsDocument;
 import dev.quorate.admin.http.DoctorService;
+import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.admin.http.EventsService;
 import dev.quorate.admin.http.ForwardingService;
 import dev.quorate.admin.http.GroupsService;
@@ -135,6 +136,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 routes,
                                 history,
                                 doctor,
+                                new EntitiesService(node),
                                 new EventsService(self, events::latest, peers),
                                 new ClusterBackupsService(node, peers));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);

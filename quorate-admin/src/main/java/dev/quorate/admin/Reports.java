@@ -105,6 +105,7 @@ final class Reports {
                 quorate.transactionStatus(),
                 quorate.queries().status(),
                 quorate.serviceSizes(),
+                quorate.entityClient().localSizes(),
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));

@@ -9,6 +9,7 @@ import dev.quorate.app.cli.DebugCommand;
 import dev.quorate.app.cli.DevCommand;
 import dev.quorate.app.cli.DoctorCommand;
 import dev.quorate.app.cli.DrainCommand;
+import dev.quorate.app.cli.EntityCommand;
 import dev.quorate.app.cli.ExportCommand;
 import dev.quorate.app.cli.GroupsCommand;
 import dev.quorate.app.cli.HealthCommand;
@@ -85,6 +86,7 @@ public final class Main implements Runnable {
                     SlowLogCommand.class,
                     TransactionsCommand.class,
                     QueriesCommand.class,
+                    EntityCommand.class,
                     DebugCommand.class,
                     WhatIfCommand.class,
                     InitCommand.class,

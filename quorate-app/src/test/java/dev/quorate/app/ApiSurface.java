@@ -17,7 +17,17 @@ import java.util.stream.Stream;
 final class ApiSurface {
     private static final String OURS = "dev.quorate.";
     private static final Set<String> PACKAGES =
-            Set.of("api", "types", "service", "query", "node", "node.config", "node.coordination");
+            Set.of(
+                    "api",
+                    "entity",
+                    "entities",
+                    "message",
+                    "types",
+                    "service",
+                    "query",
+                    "node",
+                    "node.config",
+                    "node.coordination");
 
     /// What the manuals and examples use outside these packages.
     private static final Set<String> CLASSES =
@@ -28,6 +38,7 @@ final class ApiSurface {
                     "kv.KeyWatch",
                     "kv.KvStateMachines",
                     "node.directory.StartRefused",
+                    "sim.TestCluster",
                     "sim.OperationContract",
                     "sim.ServiceSimulation",
                     "sim.StateMachineContract",
@@ -48,6 +59,12 @@ final class ApiSurface {
     /// Public only for Quorate's other packages, and `@hidden` in Javadoc.
     private static final Set<String> HIDDEN =
             Set.of(
+                    "entity.EntityFormats",
+                    "entity.EntityType",
+                    "entity.LogTime",
+                    "entity.StoredType",
+                    "node.EntityClient",
+                    "service.DetachedKey",
                     "node.SteppedNode",
                     "node.coordination.Appliers",
                     "node.coordination.CoordinatorLoop",

@@ -35,7 +35,7 @@ class ArchitectureTest {
 
     /// From the lowest to the highest; each may use those before it, except for the cases below.
     private static final List<String> MODULES =
-            List.of("storage", "transport", "node", "admin", "kv", "app");
+            List.of("storage", "transport", "node", "admin", "kv", "entities", "app");
 
     /// Packages of the values that the API passes: metadata, and results of replica checks.
     private static final Set<String> VALUE_PACKAGES =
@@ -61,6 +61,16 @@ class ArchitectureTest {
     /// In members that only Quorate's own packages call, and that are `@hidden` in Javadoc.
     private static final Set<String> HIDDEN_SIGNATURES =
             Set.of(
+                    "Entities names entities.machine.HostedEntities",
+                    "Entities names node.call.EntityHost",
+                    "Entities names node.call.EntityHost$Unopened",
+                    "Entities names node.recovery.StoppedMachines",
+                    "Entity names entity.EntityType",
+                    "KvStateMachines names kv.keyspace.Keyspace",
+                    "KvStateMachines names kv.machine.RowHost",
+                    "KvStateMachines names kv.machine.RowProgram",
+                    "KvStateMachines names kv.machine.RowStorage",
+                    "Quorate names node.EntityClient",
                     "Catalog names node.coordination.Appliers",
                     "ClusterMetadata names node.coordination.Appliers",
                     "NodeAdmin names admin.ClientListener",
@@ -275,22 +285,35 @@ class ArchitectureTest {
                                 Files.readString(Path.of("../pom.xml"))))
                 .map(directory -> directory.replace('/', '.'))
                 .hasSameElementsAs(expected);
-        // these two jars have no descriptor
-        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|app)\\b.*"));
+        // these jars have no descriptor
+        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|entities|app)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
     }
 
     /// The compiler checks this only for modules with a descriptor.
     @ParameterizedTest
-    @CsvSource({"dev.quorate.kv, dev.quorate.kv", "dev.quorate.app, quorate.app"})
+    @CsvSource({
+        "dev.quorate.kv, dev.quorate.kv",
+        "dev.quorate.entities, dev.quorate.entities",
+        "dev.quorate.app, quorate.app"
+    })
     void automaticModulesUseOnlyWhatIsExportedToThem(String root, String module)
             throws IOException {
         List<String> readable =
-                new ArrayList<>(List.of(root + "..", "dev.quorate.kv..", "dev.quorate.lua.."));
+                new ArrayList<>(
+                        List.of(
+                                root + "..",
+                                "dev.quorate.kv..",
+                                "dev.quorate.entities",
+                                "dev.quorate.lua.."));
         readable.addAll(
                 find(
                         "exports (\\S+)(;| to[^;]*\\s" + Pattern.quote(module) + "[,;])",
                         descriptors()));
+        if (root.equals("dev.quorate.kv")) {
+            // some of its packages are in quorate-rows
+            readable.addAll(find("exports (\\S+) to[^;]*dev.quorate.rows", descriptors()));
+        }
         noClasses()
                 .that()
                 .resideInAPackage(root + "..")
@@ -306,7 +329,8 @@ class ArchitectureTest {
     /// The source text of all module descriptors.
     private static String descriptors() throws IOException {
         StringBuilder text = new StringBuilder();
-        for (String module : List.of("core", "storage", "transport", "node", "admin", "sim")) {
+        for (String module :
+                List.of("messages", "core", "storage", "transport", "node", "admin", "sim")) {
             text.append(
                     Files.readString(
                             Path.of("../quorate-" + module, "src/main/java/module-info.java")));

@@ -11,6 +11,7 @@ import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
+import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.admin.http.EventsService;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.ReportJson;
@@ -147,6 +148,7 @@ class ConsoleIT {
 
     /// A transaction is too short to be seen reliably, so the page also gets a document with one.
     private void verifyActivity() throws IOException {
+        verifyEntities();
         visit("activity", "#queries", "No query is running");
         browser.run(
                 """
@@ -200,6 +202,27 @@ class ConsoleIT {
         assertThat(text("#waiters")).contains("write–900 msg117");
         assertThat(text("#commits")).contains("80 msg3g2");
         verifyLayout("activity");
+    }
+
+    /// The ready node has none, so the page also gets the document of an application.
+    private void verifyEntities() throws IOException {
+        visit("entities", "#entities", "stores no entities");
+        browser.run(
+                """
+                const real = window.fetch;
+                window.fetch = async (path, options) =>
+                    path === 'v1/entities' ? Response.json(%s) : real(path, options);
+                dispatchEvent(new Event('hashchange'));
+                """
+                        .formatted(
+                                ReportJson.write(
+                                        new EntitiesService.EntitiesDocument(
+                                                List.of(
+                                                        new EntitiesService.ListedType(
+                                                                MARKUP + "#once", 1200, 4096)),
+                                                ""))));
+        awaitText("#entities", MARKUP + " (idempotency keys)1,200");
+        verifyLayout("entities");
     }
 
     private void verifySlowLog(ReadyFile ready) throws IOException {

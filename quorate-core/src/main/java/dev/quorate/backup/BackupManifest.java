@@ -42,7 +42,17 @@ public record BackupManifest(
 
     /// Whether the rows are those of the store; otherwise they are [PieceRows].
     public boolean isOfStore() {
-        return formats.contains(ExportRequest.STORE);
+        return hasRows(formats);
+    }
+
+    /// Whether machines with these formats keep their data in rows: Redis keys, or entities.
+    public static boolean hasRows(List<String> formats) {
+        return formats.contains(ExportRequest.STORE) || formats.contains(ExportRequest.ENTITIES);
+    }
+
+    /// Whether an application has written the data, which may then depend on its catalog.
+    public boolean isOfApplication() {
+        return !formats.equals(List.of(ExportRequest.STORE));
     }
 
     /// Why the data cannot be loaded into a cluster; null if it can.

@@ -15,8 +15,14 @@ public sealed interface ExportRequest {
     /// machines they are wrapped in a [GroupQuery.Export].
     String STORE = "the key-value store";
 
+    /// The format of entities, whose rows are exported like those of the store.
+    String ENTITIES = "entities";
+
     /// First byte of the store's rows that hold a key.
     byte KEY_ROW = 1;
+
+    /// The same for an entity.
+    byte ENTITY_ROW = 6;
 
     /// An export that is not read for so long is closed, because its backup has stopped.
     long LEASE_NANOS = 600_000_000_000L;
@@ -94,7 +100,8 @@ public sealed interface ExportRequest {
             int keys = 0;
             BytesReader in = new BytesReader(rows);
             while (in.hasMore()) {
-                keys += in.bytes().at(0) == KEY_ROW ? 1 : 0;
+                byte kind = in.bytes().at(0);
+                keys += kind == KEY_ROW || kind == ENTITY_ROW ? 1 : 0;
                 in.u8();
                 in.bytes();
             }

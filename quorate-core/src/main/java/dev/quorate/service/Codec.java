@@ -91,4 +91,10 @@ public interface Codec<T extends @Nullable Object> {
     default Bytes encodeUnchecked(T value) {
         return encode(value);
     }
+
+    /// The same format, with the same bytes for a value on every JVM. A service that is adapted to
+    /// entities needs that. Override it if the codec writes hash tables in their own order.
+    default Codec<T> deterministic() {
+        return this;
+    }
 }

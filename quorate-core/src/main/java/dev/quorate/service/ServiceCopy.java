@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of one service in a vShard that is being copied. Sends each key once, and again when it
@@ -194,6 +195,18 @@ final class ServiceCopy {
             case CHANGES, CHANGES_V5 ->
                     service.receiveChanges(in.bytes(), entry, kind == CHANGES_V5);
             default -> throw new UnknownCommand("a piece of a vShard has a record of kind " + kind);
+        }
+    }
+
+    /// Reads a record of a backup's piece, whose name of the service was read already.
+    static void readSaved(String service, BytesReader in, Consumer<DetachedKey.Saved> keys) {
+        String key = in.text();
+        int kind = in.u8();
+        switch (kind) {
+            case PRESENT -> keys.accept(new DetachedKey.Saved(service, key, in.bytes()));
+            case ABSENT -> {}
+            case VERSION -> in.i32();
+            default -> throw new UnknownCommand("a piece of a backup has a record of kind " + kind);
         }
     }
 }

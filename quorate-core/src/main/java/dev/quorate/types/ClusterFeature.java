@@ -85,7 +85,9 @@ public enum ClusterFeature {
     /// Leaders that prefer nodes by label.
     LEADER_PREFERENCE(ClusterVersion.V5),
     /// Nodes that store and accept the staged keys of their peers.
-    KEY_ROTATION(ClusterVersion.V5);
+    KEY_ROTATION(ClusterVersion.V5),
+    /// Messages and rows of entities.
+    ENTITIES(ClusterVersion.V5);
 
     private final int since;
 

@@ -1,14 +1,11 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
-import dev.quorate.metadata.RestoreState;
-import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
-import dev.quorate.transaction.LockTable;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The scenarios that run operations during transactions across groups. Clients transfer money
 /// while vShards move, changes are archived and backups are taken.
@@ -70,7 +66,7 @@ public enum BankScenario implements CountingScenario {
         BankArchive archive = new BankArchive(bank, isCalm);
         bank.repeat(Duration.ofMillis(50), () -> bank.operate(archive::follow));
         bank.cluster.storm(1.5);
-        BankArchive.Backup backup = archive.stop();
+        SimArchive.Backup backup = archive.stop();
         bank.stop();
         bank.cluster.simulation().heal();
         // merges wait for the archive, which is checked after the last write
@@ -78,7 +74,7 @@ public enum BankScenario implements CountingScenario {
         bank.cluster.await(
                 "the end of all transfers",
                 ClusterRest.LIMIT,
-                () -> bank.hasCalls() ? "a call has no reply" : locks(new ClusterRest(bank)));
+                () -> bank.hasCalls() ? "a call has no reply" : new ClusterRest(bank).locks());
         archive.finish();
         Map<String, Long> balances = settle(bank);
         bank.requireTotal("the bank", balances);
@@ -89,51 +85,18 @@ public enum BankScenario implements CountingScenario {
         bank.cluster.requireViewsToEnd();
     }
 
-    private static void restore(SimBank bank, BankArchive.Backup backup) {
+    private static void restore(SimBank bank, SimArchive.Backup backup) {
         do {
             bank.send("flushall");
         } while (!settle(bank).isEmpty());
         bank.repeat(Duration.ofMillis(20), bank::touch);
-        AtomicBoolean isLoaded = new AtomicBoolean();
-        bank.repeat(
-                Duration.ofMillis(200),
-                () -> bank.operate(process -> load(process, backup, isLoaded)));
-        bank.cluster.storm(0.2);
-        bank.cluster.simulation().heal();
-        bank.cluster.await(
-                "the restore",
-                Duration.ofSeconds(30),
-                () ->
-                        isLoaded.get()
-                                        && RestoreState.in(new ClusterRest(bank).view().settings())
-                                                == null
-                                ? ""
-                                : "it has not ended");
+        SimArchive.restore(bank, backup);
         Map<String, Long> found = settle(bank);
-        if (!found.equals(backup.balances())) {
+        if (!found.equals(BankArchive.balancesOf(backup))) {
             throw bank.cluster.unsafe(
-                    "a restore gives " + found + " instead of " + backup.balances());
+                    "a restore gives " + found + " instead of " + BankArchive.balancesOf(backup));
         }
         bank.count("restores");
-    }
-
-    private static void load(
-            StoreProcess process, BankArchive.Backup backup, AtomicBoolean isLoaded) {
-        if (isLoaded.get()) {
-            process.node.restore().end();
-            return;
-        }
-        ClusterImport restore =
-                ClusterImport.begin(
-                        process.node.restore(),
-                        BankArchive.export(process),
-                        "bank",
-                        backup.manifest());
-        for (VShardId vshard : CommandMix.VSHARDS) {
-            restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
-        }
-        isLoaded.set(true);
-        restore.end();
     }
 
     private static void recover(SimBank bank) {
@@ -190,19 +153,10 @@ public enum BankScenario implements CountingScenario {
         bank.cluster.await(
                 "the end of all transactions",
                 ClusterRest.LIMIT,
-                () -> rest.unfinished().isEmpty() ? locks(rest) : rest.unfinished());
+                () -> rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished());
         Map<String, Long> balances = new TreeMap<>();
         CommandMix.VSHARDS.forEach(vshard ->
                 balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));
         return balances;
-    }
-
-    private static String locks(ClusterRest rest) {
-        return rest.view().routing().groups().stream()
-                .flatMap(group -> rest.machines(group.id()).stream())
-                .flatMap(machine -> new LockTable(machine.remembered()).asEvents().stream())
-                .map(Object::toString)
-                .findFirst()
-                .orElse("");
     }
 }

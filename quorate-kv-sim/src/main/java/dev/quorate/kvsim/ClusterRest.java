@@ -7,6 +7,7 @@ import dev.quorate.metadata.VShardMoves;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
+import dev.quorate.transaction.LockTable;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -87,5 +88,15 @@ final class ClusterRest {
     /// The replicas of the group that owns a vShard.
     List<StoredMachine> owners(VShardId vshard) {
         return machines(Objects.requireNonNull(view().routing().groupOf(vshard)));
+    }
+
+    /// A lock or open commit that remains; empty for none.
+    String locks() {
+        return view().routing().groups().stream()
+                .flatMap(group -> machines(group.id()).stream())
+                .flatMap(machine -> new LockTable(machine.remembered()).asEvents().stream())
+                .map(Object::toString)
+                .findFirst()
+                .orElse("");
     }
 }

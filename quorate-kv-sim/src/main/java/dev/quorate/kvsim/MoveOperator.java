@@ -35,7 +35,7 @@ final class MoveOperator {
 
     void act() {
         MetadataView view = cluster.view();
-        VShardId vshard = random.pick(CommandMix.VSHARDS);
+        VShardId vshard = random.pick(program.vshards());
         GroupId source = view == null ? null : view.routing().groupOf(vshard);
         if (view == null || source == null) {
             return;

@@ -7,8 +7,6 @@ import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.state.DataRequests;
-import dev.quorate.node.WholeState;
-import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
@@ -19,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,7 +40,6 @@ final class SimBank extends SimProgram {
     private static final int CALLS_MAX = 6;
 
     private final List<Call> calls = new ArrayList<>();
-    private int operations;
 
     SimBank(SimCluster cluster) {
         super(cluster);
@@ -84,25 +80,6 @@ final class SimBank extends SimProgram {
 
     boolean hasCalls() {
         return !calls.isEmpty();
-    }
-
-    /// Starts a blocking operation on any node, unless one runs.
-    void operate(Consumer<StoreProcess> operation) {
-        StoreProcess process = anyProcess();
-        if (process == null || operations > 0) {
-            return;
-        }
-        operations++;
-
-        process.spawn(() -> {
-            try {
-                operation.accept(process);
-            } catch (WholeState.Failed | ChangesMissed failed) {
-                cluster.event("an operation on " + process.id + " failed: " + failed.getMessage());
-            } finally {
-                operations--;
-            }
-        });
     }
 
     /// The balances of a vShard in a replica.

@@ -151,6 +151,11 @@ final class SimEngine implements Engine {
             }
 
             @Override
+            public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+                frozen.scanBack(from, to, visitor);
+            }
+
+            @Override
             public void close() {}
         };
     }

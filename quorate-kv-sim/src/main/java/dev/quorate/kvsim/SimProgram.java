@@ -3,16 +3,20 @@ package dev.quorate.kvsim;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A program on a simulated cluster, the store or a service: its processes, on which operators run
@@ -30,6 +34,9 @@ abstract class SimProgram implements SimApplication {
     /// Repeated actions end when this changes.
     private int phase;
 
+    /// Number of operations of [#operate] in progress.
+    int operations;
+
     SimProgram(SimCluster cluster) {
         this.cluster = cluster;
         random = cluster.random();
@@ -41,6 +48,30 @@ abstract class SimProgram implements SimApplication {
 
     /// Lets clients continue after a timer, a reply or a crash.
     abstract void receive();
+
+    /// The vShards that clients use.
+    List<VShardId> vshards() {
+        return CommandMix.VSHARDS;
+    }
+
+    /// Starts a blocking operation on any node, unless one runs.
+    void operate(Consumer<StoreProcess> operation) {
+        StoreProcess process = anyProcess();
+        if (process == null || operations > 0) {
+            return;
+        }
+        operations++;
+
+        process.spawn(() -> {
+            try {
+                operation.accept(process);
+            } catch (WholeState.Failed | ChangesMissed failed) {
+                cluster.event("an operation on " + process.id + " failed: " + failed.getMessage());
+            } finally {
+                operations--;
+            }
+        });
+    }
 
     void count(String what) {
         counts.merge(what, 1, Integer::sum);

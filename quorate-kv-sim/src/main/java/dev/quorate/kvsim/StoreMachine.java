@@ -17,10 +17,11 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.function.Function;
 
 /// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
 /// what it applies.
-final class StoreMachine implements StoredMachine, TransactionalStateMachine, HeldViews.Holder {
+class StoreMachine implements StoredMachine, TransactionalStateMachine, HeldViews.Holder {
     /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
     /// clean-up.
     record Sizes(long bufferBytes, int sweepMax, int burstBytesMax) {
@@ -44,16 +45,30 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine, He
     private final Sizes sizes;
     private final Observer observer;
     private final SimEngine engine;
-    private final KvStateMachine store;
+    private RowMachine store;
     private long appliedIndex;
 
     StoreMachine(GroupId group, Sizes sizes, Observer observer, SimEngine engine) {
+        this(group, sizes, observer, engine, KvStateMachine::new);
+    }
+
+    StoreMachine(
+            GroupId group,
+            Sizes sizes,
+            Observer observer,
+            SimEngine engine,
+            Function<RowMachine.Setup, RowMachine> program) {
         this.group = group;
         this.sizes = sizes;
         this.observer = observer;
         this.engine = engine;
+        run(program);
+    }
+
+    /// Opens the rows with a program.
+    final void run(Function<RowMachine.Setup, RowMachine> program) {
         store =
-                new KvStateMachine(
+                program.apply(
                         new RowMachine.Setup(
                                 EngineReference.first(engine, () -> {}, sizes.bufferBytes()),
                                 group,
@@ -62,22 +77,27 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine, He
                                 sizes.burstBytesMax()));
     }
 
+    final RowMachine machine() {
+        return store;
+    }
+
+    /// The same replica on what a crash has left.
+    StoreMachine on(SimEngine found) {
+        return new StoreMachine(group, sizes, observer, found);
+    }
+
     SimEngine engine() {
         return engine;
     }
 
     @Override
     public StoredMachine crashed(Prng random) {
-        return new StoreMachine(
-                group,
-                sizes,
-                observer,
-                engine.without(random.nextInt(engine.volatileWrites() + 1)));
+        return on(engine.without(random.nextInt(engine.volatileWrites() + 1)));
     }
 
     @Override
     public StoredMachine copy() {
-        return new StoreMachine(group, sizes, observer, engine.without(engine.volatileWrites()));
+        return on(engine.without(engine.volatileWrites()));
     }
 
     @Override
@@ -216,7 +236,7 @@ final class StoreMachine implements StoredMachine, TransactionalStateMachine, He
 
     @Override
     public List<String> backupFormats() {
-        return List.of(ExportRequest.STORE);
+        return store.backupFormats();
     }
 
     @Override

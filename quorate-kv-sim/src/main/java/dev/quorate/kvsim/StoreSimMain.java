@@ -32,7 +32,8 @@ public final class StoreSimMain {
                         TransactionScenario.values(),
                         BankScenario.values(),
                         QueryScenario.values(),
-                        GrayScenario.values())
+                        GrayScenario.values(),
+                        EntityScenario.values())
                 .flatMap(Stream::of)
                 .toList();
     }

@@ -14,6 +14,7 @@ record StoredRows(long hash, int userRows) {
     private static final int HEADER_BYTES = 5;
     private static final int STATUS = 0;
     private static final int WATCHED = 2;
+    private static final int ENTITY_SIZE = 4;
     private static final int REMEMBERED = 3;
     private static final int ELEMENT = 4;
     private static final int STAMP_AT = 3;
@@ -32,7 +33,8 @@ record StoredRows(long hash, int userRows) {
         int userRows = 0;
         for (int keyBytes = in.getInt(); keyBytes > 0; keyBytes = in.getInt()) {
             Bytes row = Bytes.read(in, keyBytes + in.getInt());
-            if (row.at(0) != STATUS || (keyBytes > 1 && row.at(1) == WATCHED)) {
+            if (row.at(0) != STATUS
+                    || (keyBytes > 1 && (row.at(1) == WATCHED || row.at(1) == ENTITY_SIZE))) {
                 hash = hash * 1_000_003 + row.hashCode();
                 userRows += row.at(0) == REMEMBERED || row.at(0) == STATUS || isScript(row) ? 0 : 1;
             }

@@ -1,5 +1,7 @@
 package dev.quorate.node;
 
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Read;
 import dev.quorate.service.Service;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A refusal of a service is a [RejectedException] with the code `REFUSED`.
 public interface ClusterSnapshot {
+    /// Reads one entity. [EntitySet#at] reads all of a type.
+    default <R extends @Nullable Object> R ask(Entity<?> type, String key, Read<R> message) {
+        throw new UnsupportedOperationException("this snapshot has no entities");
+    }
+
     /// Queries one key of a service.
     <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
             Service<C, Q, A> service, String key, Q query);

@@ -1,9 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.entity.Entity;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
@@ -43,6 +45,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -80,6 +83,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final Queries queries;
     private final ClusterMetadata metadata;
     private final HealthMonitor health;
+    private final EntityClient entities;
 
     private Quorate(QuorateConfig config, NodeParts parts, StateMachineFactory factory) {
         this.config = config;
@@ -89,18 +93,19 @@ public final class Quorate implements Cluster, AutoCloseable {
         sequences = new Sequences(parts.groupZero(), parts.boot());
         gateway = parts.gateway().completingOn(new CallbackThreads(parts.boundary()));
         shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
-        transactionClient =
-                new TransactionClient(
-                        new ClientNode(
-                                parts.boot().node(),
-                                parts.transactions(),
-                                gateway.scheduler(),
-                                this::group,
-                                factory,
-                                parts.serviceUpgrade(),
-                                parts.serviceBudget()::excess,
-                                this::version,
-                                parts.boundary().code()));
+        ClientNode client =
+                new ClientNode(
+                        parts.boot().node(),
+                        parts.transactions(),
+                        gateway.scheduler(),
+                        this::group,
+                        factory,
+                        parts.serviceUpgrade(),
+                        parts.serviceBudget()::excess,
+                        this::version,
+                        parts.boundary().code());
+        transactionClient = new TransactionClient(client);
+        entities = new EntityClient(this, client, shards.session());
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
         metadata = new ClusterMetadata(parts.appliers(), queries);
         health =
@@ -147,7 +152,19 @@ public final class Quorate implements Cluster, AutoCloseable {
             StateMachineFactory factory,
             SnapshotTransfer transfer,
             Network network) {
-        return new Quorate(config, NodeParts.start(config, factory, transfer, network), factory);
+        if (!(factory instanceof EntityHost.Unopened unopened)) {
+            return new Quorate(
+                    config, NodeParts.start(config, factory, transfer, network), factory);
+        }
+        EntityHost host = unopened.openFor(config);
+        try {
+            Quorate node = start(config, host, transfer, network);
+            var _ = node.parts.health().ended().whenComplete((_, _) -> host.close());
+            return node;
+        } catch (RuntimeException | Error failure) {
+            host.close();
+            throw failure;
+        }
     }
 
     /// Starts a single-node cluster with its data in `directory`; founds it if the directory is
@@ -277,9 +294,30 @@ public final class Quorate implements Cluster, AutoCloseable {
         return queries;
     }
 
+    /// One entity of a type that the nodes of this cluster host. Every key has one, which begins
+    /// with the type's initial value.
+    public EntityRef entity(Entity<?> type, String key) {
+        return entities.ref(type, key);
+    }
+
+    /// All entities of a type.
+    public EntitySet entities(Entity<?> type) {
+        return entities.all(type);
+    }
+
+    /// The entities, for the admin interface.
+    ///
+    /// @hidden
+    public EntityClient entityClient() {
+        return entities;
+    }
+
     /// Access to a service that the nodes of this cluster host ([dev.quorate.service.Services]).
     public <C, Q extends @Nullable Object, A extends @Nullable Object>
             ServiceClient<C, Q, A> service(Service<C, Q, A> service) {
+        if (entities.node.entities() != null) {
+            throw new IllegalStateException(EntityHost.NO_SERVICES);
+        }
         return new ServiceClient<>(service, this);
     }
 
@@ -377,7 +415,12 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     StateRestore newStateRestore() {
-        return new StateRestore(gateway, parts.groupZero(), newWholeState(), VShardId.all());
+        return new StateRestore(
+                gateway,
+                parts.groupZero(),
+                newWholeState(),
+                VShardId.all(),
+                entities.node.entities());
     }
 
     /// The nodes of the cluster.
@@ -546,6 +589,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         leases.close();
         coordination.close();
         parts.close();
+        Optional.ofNullable(entities.node.entities()).ifPresent(EntityHost::close);
         parts.boundary().awaitTasks(System.nanoTime() + leftNanos);
     }
 }

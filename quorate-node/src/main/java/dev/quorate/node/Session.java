@@ -13,15 +13,15 @@ import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 
 /// A client whose writes are applied exactly once, even if they must be sent repeatedly: after a
 /// change of leader, a restart or a broken link, the session resends the write and gets its first
@@ -47,12 +47,14 @@ public final class Session {
     private static final long SWEEP_NANOS = WriteAttempts.HEDGE_NANOS / 10;
 
     private final Shards shards;
+    private final Scheduler scheduler;
     private final long clientHigh;
     private final long clientLow;
     private final AtomicLong lastSequence = new AtomicLong();
 
     // writes in progress share one timer, since most end long before a second attempt is due
-    private final Set<Write> open = ConcurrentHashMap.newKeySet();
+    private final Map<Long, Write> open = new ConcurrentHashMap<>();
+    private final AtomicLong lastWrite = new AtomicLong();
     private final AtomicBoolean isSweepPlanned = new AtomicBoolean();
 
     /// The newest log time seen in an answer. It replaces this node's clock if that lags behind,
@@ -61,8 +63,12 @@ public final class Session {
 
     /// Creates a session; called by [Shards#session()].
     Session(Shards shards) {
+        this(shards, Scheduler.system(), new SecureRandom());
+    }
+
+    Session(Shards shards, Scheduler scheduler, RandomGenerator random) {
         this.shards = shards;
-        SecureRandom random = new SecureRandom();
+        this.scheduler = scheduler;
         clientHigh = random.nextLong();
         clientLow = random.nextLong();
     }
@@ -84,7 +90,7 @@ public final class Session {
     /// @return the outcome; never fails
     public CompletableFuture<Outcome> submit(VShardId vshard, Bytes command, Duration limit) {
         requireLimit(limit);
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        long nowMicros = scheduler.wallMicros();
         long fromMicros = Math.max(nowMicros, seenMicros.get());
         return send(
                 new SessionKey(
@@ -120,8 +126,8 @@ public final class Session {
                 new Write(
                         vshard,
                         new SessionCommand(key, command).encode(),
-                        new WriteAttempts(System.nanoTime(), limit.toNanos(), key.hasRequestId()));
-        open.add(write);
+                        new WriteAttempts(scheduler.nanos(), limit.toNanos(), key.hasRequestId()));
+        open.put(write.number, write);
         var _ = write.outcome.whenComplete((_, _) -> write.end());
         write.advance();
         planSweep();
@@ -130,14 +136,13 @@ public final class Session {
 
     private void planSweep() {
         if (!open.isEmpty() && isSweepPlanned.compareAndSet(false, true)) {
-            Scheduler.system()
-                    .after(
-                            SWEEP_NANOS,
-                            () -> {
-                                isSweepPlanned.set(false);
-                                planSweep();
-                                open.forEach(Write::advance);
-                            });
+            scheduler.after(
+                    SWEEP_NANOS,
+                    () -> {
+                        isSweepPlanned.set(false);
+                        planSweep();
+                        open.values().forEach(Write::advance);
+                    });
         }
     }
 
@@ -147,6 +152,7 @@ public final class Session {
 
     /// Executes the steps of one write.
     private final class Write {
+        private final long number = lastWrite.incrementAndGet();
         private final VShardId vshard;
         private final Bytes payload;
         private final WriteAttempts attempts;
@@ -167,7 +173,7 @@ public final class Session {
                 case WriteAttempts.Send(long limitNanos) -> attempt(Duration.ofNanos(limitNanos));
                 case WriteAttempts.Pause(long nanos) -> {
                     if (nanos < SWEEP_NANOS) {
-                        Scheduler.system().after(nanos, this::advance);
+                        scheduler.after(nanos, this::advance);
                     }
                 }
                 case WriteAttempts.Finish(Outcome last) -> outcome.complete(last);
@@ -178,7 +184,7 @@ public final class Session {
             if (!shards.isOpen()) {
                 attempts.stop();
             }
-            return attempts.next(System.nanoTime());
+            return attempts.next(scheduler.nanos());
         }
 
         private void attempt(Duration limit) {
@@ -204,12 +210,12 @@ public final class Session {
             if (result instanceof Applied applied) {
                 seenMicros.accumulateAndGet(applied.stampMicros(), Math::max);
             }
-            attempts.answered(System.nanoTime(), result, ThreadLocalRandom.current());
+            attempts.answered(scheduler.nanos(), result, () -> scheduler.randomId() << 1);
         }
 
         /// Cancels the attempts that are still open.
         void end() {
-            open.remove(this);
+            open.remove(number);
             sent.forEach(attempt -> attempt.cancel(false));
         }
     }

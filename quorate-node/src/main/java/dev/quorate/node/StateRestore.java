@@ -12,6 +12,7 @@ import dev.quorate.metadata.RoutingTable;
 import dev.quorate.metadata.rules.RestoreRules;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.WholeState.Failed;
+import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
@@ -21,10 +22,14 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a backup into a cluster without data. Group 0 records each stage before its first step, so
@@ -46,12 +51,34 @@ public final class StateRestore {
     private final GroupZero zero;
     private final WholeState state;
     private final List<VShardId> vshards;
+    private final @Nullable EntityHost entities;
 
-    StateRestore(RequestGateway gateway, GroupZero zero, WholeState state, List<VShardId> vshards) {
+    StateRestore(
+            RequestGateway gateway,
+            GroupZero zero,
+            WholeState state,
+            List<VShardId> vshards,
+            @Nullable EntityHost entities) {
+        this.entities = entities;
         this.zero = zero;
         this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
         this.state = state;
+    }
+
+    /// The pieces of an application's backup as this cluster loads them: adapted services need
+    /// rows.
+    ///
+    /// @hidden
+    public Iterator<Bytes> converted(Iterator<Bytes> pieces) {
+        EntityHost host = entities;
+        return host == null
+                ? pieces
+                : StreamSupport.stream(
+                                Spliterators.spliteratorUnknownSize(pieces, Spliterator.ORDERED),
+                                false)
+                        .map(host::rowsOf)
+                        .iterator();
     }
 
     /// The instance of a node, for Quorate's own backups.

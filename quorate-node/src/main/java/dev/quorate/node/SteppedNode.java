@@ -8,6 +8,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
@@ -54,6 +55,7 @@ public final class SteppedNode implements Cluster {
     private final LoadMeter load;
     private @Nullable Queries queries;
     private @Nullable ServiceBudget budget;
+    private @Nullable EntityHost entities;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -144,7 +146,7 @@ public final class SteppedNode implements Cluster {
 
     /// See [Quorate#restore].
     public StateRestore restore() {
-        return new StateRestore(gateway, zero, wholeState(), vshards);
+        return new StateRestore(gateway, zero, wholeState(), vshards, entities);
     }
 
     /// Announces this node's services, once, before [#newTransactionClient].
@@ -170,17 +172,27 @@ public final class SteppedNode implements Cluster {
     ///
     /// @param machines what all nodes host
     public TransactionClient newTransactionClient(StateMachineFactory machines) {
-        return new TransactionClient(
-                new ClientNode(
-                        self,
-                        transactions,
-                        scheduler,
-                        this::group,
-                        machines,
-                        versions,
-                        service -> budget == null ? null : budget.excess(service),
-                        this::version,
-                        gateway.boundary().code()));
+        return new TransactionClient(clientOf(machines));
+    }
+
+    /// Creates the client of this node's entities, once, after [#startServices].
+    public EntityClient startEntities(EntityHost host) {
+        entities = host;
+        return new EntityClient(
+                this, clientOf(host), new Session(shards, scheduler, scheduler::randomId));
+    }
+
+    private ClientNode clientOf(StateMachineFactory machines) {
+        return new ClientNode(
+                self,
+                transactions,
+                scheduler,
+                this::group,
+                machines,
+                versions,
+                service -> budget == null ? null : budget.excess(service),
+                this::version,
+                gateway.boundary().code());
     }
 
     /// Starts the queries of this node, once.

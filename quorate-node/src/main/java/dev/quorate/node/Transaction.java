@@ -1,5 +1,7 @@
 package dev.quorate.node;
 
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Message;
 import dev.quorate.service.Service;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +11,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A key that was not declared is locked on first use, which costs one more replicated write.
 public interface Transaction {
+    /// Executes a message on this transaction's copy of an entity, which has its earlier writes. A
+    /// message that is refused or fails changes nothing. If the exception leaves the body, the
+    /// whole transaction is undone.
+    ///
+    /// @throws dev.quorate.message.Refusal if the handler throws it
+    /// @throws dev.quorate.entity.EntityException if the message cannot be executed
+    default <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message) {
+        throw new UnsupportedOperationException("this transaction has no entities");
+    }
+
     /// Applies a command to this transaction's copy of a key.
     ///
     /// A command that throws changes nothing. If the exception leaves the body, the whole

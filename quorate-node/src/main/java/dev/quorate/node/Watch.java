@@ -135,6 +135,12 @@ public final class Watch implements AutoCloseable {
                 follow);
     }
 
+    /// Like [#following], for machines that exist only from cluster version 4 on.
+    static Source alwaysFollowing(
+            Shards shards, VShardId vshard, Function<WatchRequest, Bytes> follow) {
+        return new ShardSource(shards, vshard, _ -> Bytes.EMPTY, () -> true, follow);
+    }
+
     private record ShardSource(
             Shards shards,
             VShardId vshard,
@@ -202,7 +208,12 @@ public final class Watch implements AutoCloseable {
     /// neither waits for the consumer nor interrupts it.
     public static Watch start(
             Source source, long after, Consumer<Change> consumer, Scheduler scheduler) {
-        Watch watch = new Watch(source, new Position(source.epoch(), after), consumer, scheduler);
+        return start(source, new Position(source.epoch(), after), consumer, scheduler);
+    }
+
+    static Watch start(
+            Source source, Position after, Consumer<Change> consumer, Scheduler scheduler) {
+        Watch watch = new Watch(source, after, consumer, scheduler);
 
         scheduler.after(0, () -> scheduler.spawn(() -> watch.loop.run(watch::run, watch::end)));
         return watch;

@@ -148,7 +148,7 @@ public record SimConfig(
 
     /// This configuration without small limits on requests: clients of services send many session
     /// writes, and a request to every group at once, beside watches that always wait.
-    SimConfig withRoomForServices() {
+    public SimConfig withRoomForServices() {
         NodeLimits many =
                 new NodeLimits(
                         limits.journalCredits(),
@@ -163,7 +163,7 @@ public record SimConfig(
 
     /// This configuration with room in the journal for the moves of a long run, which carry many
     /// kept results.
-    SimConfig withLargeSegments() {
+    public SimConfig withLargeSegments() {
         Shell large =
                 new Shell(
                         1 << 20,

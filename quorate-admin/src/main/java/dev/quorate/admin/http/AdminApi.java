@@ -143,6 +143,20 @@ public final class AdminApi {
                             AdminRequests.QuerySelection.class,
                             QueriesService.QueriesDocument.class,
                             "Cancels a query");
+    public static final AdminRoute<NoFields, EntitiesService.EntitiesDocument> ENTITIES =
+            get(
+                    "/v1/entities",
+                    VIEWER,
+                    EntitiesService.EntitiesDocument.class,
+                    "Number and size of the entities of each type");
+    public static final AdminRoute<AdminRequests.EntitySelection, EntitiesService.EntityDocument>
+            ENTITY_SHOW =
+                    post(
+                            "/v1/entities/show",
+                            ADMIN,
+                            AdminRequests.EntitySelection.class,
+                            EntitiesService.EntityDocument.class,
+                            "Reads one entity");
 
     public static final AdminRoute<NoFields, HistoryDocument> HISTORY =
             get(

@@ -48,6 +48,12 @@ public final class AdminRequests {
             @Doc("for the log") @Nullable String reason,
             @Doc("even if a group loses its majority") @Nullable Boolean force) {}
 
+    /// Body of [AdminApi#ENTITY_SHOW].
+    public record EntitySelection(
+            @Doc(value = "name of its type", required = true) @Nullable String type,
+            @Doc(value = "its key", required = true) @Nullable String key,
+            @Doc("elements of each collection; 100 by default") @Nullable Integer limit) {}
+
     /// Body of [AdminApi#QUERY_CANCEL].
     public record QuerySelection(
             @Doc(value = "id of the query", required = true) @Nullable String id) {}

@@ -19,6 +19,7 @@ final class ConsoleFiles implements HttpService {
     static final List<String> MODULES =
             List.of(
                     "activity",
+                    "entities",
                     "api",
                     "backups",
                     "charts",

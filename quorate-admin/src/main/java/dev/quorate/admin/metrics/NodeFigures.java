@@ -1,6 +1,7 @@
 package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.backup.ArchiveProgress;
+import dev.quorate.entity.EntitySize;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
@@ -12,6 +13,7 @@ import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.LinkStats;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that the metrics of a node are read from, at one instant.
@@ -32,6 +34,7 @@ public record NodeFigures(
         TransactionStatus transactions,
         QueryStatus queries,
         ServiceSizes services,
+        Map<String, EntitySize> entities,
         @Nullable Instant certificateEnd,
         ProblemList problems,
         @Nullable Instant lastBackup) {

@@ -65,6 +65,7 @@ class OpenApiTest {
                         new QueriesService(null))
                 .routing(rules);
         new HistoryService(null, null).routing(rules);
+        new EntitiesService(null).routing(rules);
         new DoctorService(null, null, null).routing(rules);
         new EventsService(1, null, null).routing(rules);
         new ClusterBackupsService(null, null).routing(rules);

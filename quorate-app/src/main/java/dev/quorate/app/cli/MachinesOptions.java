@@ -1,6 +1,8 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
@@ -25,8 +27,8 @@ final class MachinesOptions {
             names = "--machines",
             paramLabel = "CLASS#FIELD",
             description =
-                    "For nodes inside an application: a static field with its Service, Services or"
-                            + " StoppedMachines.")
+                    "For nodes inside an application: a static field with its Entities, Entity,"
+                            + " Services, Service or StoppedMachines.")
     private String field = "";
 
     @Option(
@@ -44,14 +46,16 @@ final class MachinesOptions {
         }
         return switch (value()) {
             case StoppedMachines machines -> machines;
+            case Entities entities -> entities.stopped();
+            case Entity<?> type -> Entities.of(type).stopped();
             case Services services -> StoppedMachines.inMemory(services);
             case Service<?, ?, ?> service -> StoppedMachines.inMemory(Services.of(service));
             case null, default ->
                     throw new CommandFailure(
                             field
-                                    + " must be a static field with a Service, Services or"
-                                    + " StoppedMachines. For machines without files, use"
-                                    + " StoppedMachines.inMemory(factory).");
+                                    + " must be a static field with Entities, an Entity, a Service,"
+                                    + " Services or StoppedMachines. For machines without files,"
+                                    + " use StoppedMachines.inMemory(factory).");
         };
     }
 

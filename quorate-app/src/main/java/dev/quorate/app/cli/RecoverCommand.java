@@ -1,18 +1,18 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.ReportJson;
-import dev.quorate.api.StateMachine;
 import dev.quorate.app.ErrorMessages;
 import dev.quorate.app.RunningNode;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.output.RecoveryDocument;
-import dev.quorate.kv.KvStateMachines;
+import dev.quorate.kv.machine.RowStorage;
+import dev.quorate.kv.machine.StoppedRows;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.storage.Disk.StorageFailure;
-import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -21,9 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +75,10 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Deque<DirectoryLock> locks = new ArrayDeque<>();
         StoppedMachines named = machines.load();
-        StoppedMachines stores = named == null ? new Stores() : named;
+        StoppedMachines stores =
+                named == null
+                        ? new StoppedRows(RecoverCommand::storage, KvStateMachine::new)
+                        : named;
         try {
             List<Path> roots = new ArrayList<>();
             for (Path directory : directories) {
@@ -165,41 +166,11 @@ public final class RecoverCommand implements Callable<Integer> {
         return String.join(",", nodes.stream().map(String::valueOf).toList());
     }
 
-    /// The key-value stores of the nodes.
-    private static final class Stores implements StoppedMachines {
-        private final Map<QuorateConfig, KvStateMachines> open = new HashMap<>();
-
-        private static KvStateMachines open(QuorateConfig config) {
-            try {
-                return RunningNode.machines(config);
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            }
-        }
-
-        @Override
-        public StateMachine scratch(QuorateConfig config, GroupId group) {
-            return open.computeIfAbsent(config, Stores::open).scratch(group);
-        }
-
-        @Override
-        public StateMachine blank(GroupId group) {
-            try (KvStateMachines empty = KvStateMachines.memory()) {
-                return empty.scratch(group);
-            }
-        }
-
-        @Override
-        public void release() {
-            open.values().forEach(KvStateMachines::close);
-            open.clear();
-        }
-
-        @Override
-        public void discard(QuorateConfig config, GroupId group) {
-            try (KvStateMachines machines = open(config)) {
-                machines.discard(group);
-            }
+    private static RowStorage storage(QuorateConfig config) {
+        try {
+            return RunningNode.machines(config).storage();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 }

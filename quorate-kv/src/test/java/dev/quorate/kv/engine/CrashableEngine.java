@@ -226,6 +226,11 @@ public final class CrashableEngine implements Engine {
             }
 
             @Override
+            public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+                throw new UnsupportedOperationException("snapshots are read forward");
+            }
+
+            @Override
             public void close() {
                 // no resources
             }

@@ -103,9 +103,9 @@ public final class ClusterExport {
                 "no group replies, and all groups are needed: see `quorate health`, and try again");
     }
 
-    /// Whether the cluster is the key-value store; fails like [#formats].
+    /// Whether the cluster has the rows of the store, or entities; fails like [#formats].
     public boolean isStore() {
-        return formats().contains(ExportRequest.STORE);
+        return BackupManifest.hasRows(formats());
     }
 
     /// The state of all groups at one moment, which they keep until it is closed.
@@ -257,7 +257,9 @@ public final class ClusterExport {
                         "this cluster has %s: a backup can only be restored into a cluster without data. Found a new one, or empty this one%s"
                                 .formatted(
                                         isStore() ? keys + " keys" : "data",
-                                        isStore() ? " with FLUSHALL" : ""));
+                                        formats().equals(List.of(ExportRequest.STORE))
+                                                ? " with FLUSHALL"
+                                                : ""));
             }
         }
     }

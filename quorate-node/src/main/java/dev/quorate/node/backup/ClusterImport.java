@@ -6,6 +6,7 @@ import dev.quorate.backup.PieceRows;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
@@ -87,12 +88,27 @@ public final class ClusterImport {
         if (refusal != null) {
             throw new WholeState.Failed(refusal);
         }
+        if (manifest.formats().contains(ExportRequest.ENTITIES)
+                || (!manifest.isOfStore() && target.isStore())) {
+            requireEntities(target, manifest);
+        }
         target.requireEmpty(owners);
         // the keys of the store do not depend on a catalog
-        if (!manifest.isOfStore() && !metadata.fits(target.state().confirmed())) {
+        if (manifest.isOfApplication() && !metadata.fits(target.state().confirmed())) {
             throw new WholeState.Failed(
                     "this cluster has another catalog than the backup: found a new cluster, and"
                             + " restore it before the application changes its catalog");
+        }
+    }
+
+    private static void requireEntities(ClusterExport target, BackupManifest manifest) {
+        if (!ClusterFeature.ENTITIES.isIn(target.state().view().version())) {
+            throw new WholeState.Failed("entities need cluster version 5: see `quorate upgrade`");
+        }
+        if (!manifest.undivided().isEmpty()) {
+            throw new WholeState.Failed(
+                    "the backup has a service's state as a whole, which cannot become entities:"
+                            + " make it a TransactionalState, and take a new backup");
         }
     }
 
@@ -114,7 +130,9 @@ public final class ClusterImport {
         restore.load(
                 number,
                 vshard,
-                manifest.isOfStore() ? pages : () -> PieceRows.pieces(pages.iterator()),
+                manifest.isOfStore()
+                        ? pages
+                        : () -> restore.converted(PieceRows.pieces(pages.iterator())),
                 stampMicros);
     }
 

@@ -95,8 +95,12 @@ final class BodyScope {
     }
 
     void requireActive(Service<?, ?, ?> service, int version, boolean isWrite) {
-        if (!versions.isActive(service.name(), version, isWrite)) {
-            throw abort(new InactiveVersion(service.name(), version, isWrite));
+        requireActive(service.name(), version, isWrite);
+    }
+
+    void requireActive(String name, int version, boolean isWrite) {
+        if (!versions.isActive(name, version, isWrite)) {
+            throw abort(new InactiveVersion(name, version, isWrite));
         }
     }
 }

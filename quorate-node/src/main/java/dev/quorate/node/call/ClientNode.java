@@ -1,7 +1,9 @@
 package dev.quorate.node.call;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.message.Refusal;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
@@ -54,15 +56,30 @@ public record ClientNode(
         /// Whether every node has the version.
         boolean isActive(String service, int version, boolean isWrite);
 
+        /// See [ServiceUpgrade#whenActive].
+        default <T> CompletableFuture<T> whenActive(
+                ServiceUpgrade.Need need,
+                Duration limit,
+                Function<Duration, CompletableFuture<T>> send,
+                Function<Outcome.Rejected, T> unsent) {
+            return send.apply(limit);
+        }
+
         /// Blocks until that is so.
         ///
         /// @throws RejectedException after the limit
         void awaitActive(String service, int version, boolean isWrite, Duration limit);
     }
 
+    /// What it hosts, if these are entities; otherwise null.
+    public @Nullable EntityHost entities() {
+        return machines instanceof EntityHost host ? host : null;
+    }
+
     /// Reports the exception of a body's valid run, unless it is an ordinary outcome.
     void bodyFailed(String place, Throwable failure) {
         if (!(failure instanceof RejectedException
+                || failure instanceof Refusal
                 || failure instanceof UnknownException
                 || failure instanceof CancellationException)) {
             code.failed(place, failure);
@@ -85,7 +102,7 @@ public record ClientNode(
     /// Blocks for a result, and throws a failure without a wrapper.
     ///
     /// @param late the exception after the limit
-    <R extends @Nullable Object> R await(
+    public <R extends @Nullable Object> R await(
             CompletableFuture<R> result, Duration limit, Supplier<RuntimeException> late) {
         try {
             return scheduler.get(result, limit);
@@ -93,7 +110,7 @@ public record ClientNode(
             result.cancel(false);
             Thread.currentThread().interrupt();
             throw new UnknownException(
-                    "the thread was interrupted before the reply; a transaction may still commit");
+                    "the thread was interrupted before the reply; a write may still be applied");
         } catch (TimeoutException _) {
             result.cancel(false);
             throw late.get();

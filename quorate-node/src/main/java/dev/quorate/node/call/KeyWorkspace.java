@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
 import dev.quorate.service.Service;
@@ -13,15 +14,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// The private state of a run: copies of services' keys, and the buffered commands of a state
-/// machine.
+/// The private state of a run: copies of entities or of services' keys, and the buffered commands
+/// of a state machine.
 final class KeyWorkspace implements Workspace {
     private final SlotAccess access;
     private final Map<Name, WorkingKey> keys = new LinkedHashMap<>();
     private final List<SlotBytes> buffered = new ArrayList<>();
     // one for each write of the present body
     private final List<Runnable> undo = new ArrayList<>();
+
+    private EntityHost.@Nullable Copy entities;
 
     private record Name(String service, String key) {
         int slot() {
@@ -35,6 +39,14 @@ final class KeyWorkspace implements Workspace {
 
     SlotAccess access() {
         return access;
+    }
+
+    /// The copy of the entities.
+    EntityHost.Copy entitiesOf(EntityHost host, UserCode code) {
+        if (entities == null) {
+            entities = host.copy(access, code);
+        }
+        return entities;
     }
 
     /// Locks and copies a key on first use.
@@ -64,10 +76,16 @@ final class KeyWorkspace implements Workspace {
     @Override
     public void savepoint() {
         undo.clear();
+        if (entities != null) {
+            entities.savepoint();
+        }
     }
 
     @Override
     public void rollBack() {
+        if (entities != null) {
+            entities.rollBack();
+        }
         while (!undo.isEmpty()) {
             undo.removeLast().run();
         }
@@ -83,6 +101,9 @@ final class KeyWorkspace implements Workspace {
             }
         });
         writes.addAll(buffered);
+        if (entities != null) {
+            writes.addAll(entities.writes());
+        }
         return writes;
     }
 }

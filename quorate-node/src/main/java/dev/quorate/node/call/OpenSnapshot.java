@@ -1,5 +1,8 @@
 package dev.quorate.node.call;
 
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Read;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.transaction.RunDiscarded;
@@ -26,6 +29,7 @@ public final class OpenSnapshot implements ClusterSnapshot {
     private final LongSupplier moment;
     private final List<GroupId> owners;
     private final BodyScope scope;
+    private final ClientNode node;
 
     /// @param groups sends a query to the groups that have any of some slots
     /// @param moment gives the id of the views; 0 while the locks are held instead
@@ -34,6 +38,7 @@ public final class OpenSnapshot implements ClusterSnapshot {
             BiFunction<SlotSet, Bytes, List<Bytes>> groups,
             LongSupplier moment,
             List<GroupId> owners) {
+        this.node = node;
         this.moment = moment;
         this.owners = owners;
         this.groups = groups;
@@ -124,6 +129,17 @@ public final class OpenSnapshot implements ClusterSnapshot {
                         ? SlotSet.ofKey(key.getBytes(StandardCharsets.UTF_8))
                         : SlotSet.ALL;
         return ask(slots, new SnapshotQuery(what, request).encode());
+    }
+
+    @Override
+    public <R extends @Nullable Object> R ask(Entity<?> type, String key, Read<R> message) {
+        scope.requireInside();
+        EntityCall<R> call = EntityCall.of(node.machines(), type, key, message, null);
+        scope.requireActive(type.name(), call.request().version(), /* isWrite= */ false);
+        return call.reply(
+                EntityResult.decode(
+                        ask(SlotSet.of(call.request().slot()), call.request().encode())
+                                .getFirst()));
     }
 
     private List<Bytes> ask(SlotSet slots, Bytes query) {

@@ -4,6 +4,9 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Message;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.ServiceFullException;
 import dev.quorate.node.Transaction;
@@ -17,6 +20,7 @@ import dev.quorate.service.WorkingKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -91,6 +95,46 @@ final class OpenTransaction implements Transaction {
         return workspace.access().read(KeySlot.of(key), own).toByteArray();
     }
 
+    @Override
+    public <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message) {
+        scope.requireInside();
+        EntityCall<R> call = EntityCall.of(node.machines(), type, key, message, null);
+        if (!ClusterFeature.ENTITIES.isIn(node.clusterVersion().getAsInt())) {
+            throw scope.abort(
+                    BodyScope.rejection(
+                            Outcome.Code.UNSUPPORTED,
+                            "entities need cluster version 5: see `quorate upgrade`"));
+        }
+        scope.requireActive(type.name(), call.request().version(), call.handler().isWrite());
+        usedServices.add(type.name());
+        EntityResult result;
+        try {
+            // the replicas store these rows without running the handler
+            result =
+                    workspace
+                            .entitiesOf(Objects.requireNonNull(node.entities()), node.code())
+                            .execute(
+                                    call.request(),
+                                    version ->
+                                            scope.requireActive(
+                                                    type.name(), version, /* isWrite= */ true));
+            if (result instanceof EntityResult.Value) {
+                return call.reply(result);
+            }
+        } catch (UnknownCommand unsupported) {
+            throw scope.abort(
+                    BodyScope.rejection(
+                            Outcome.Code.UNSUPPORTED, String.valueOf(unsupported.getMessage())));
+        } catch (Throwable failure) {
+            // the copy may have a part of the write, so the body must not continue
+            throw scope.abort(
+                    failure instanceof RuntimeException unchecked
+                            ? unchecked
+                            : new CompletionException(failure));
+        }
+        return call.reply(result);
+    }
+
     private Bytes apply(String service, WorkingKey copy, Bytes command, int field) {
         ServiceBudget.Excess excess = node.excess().apply(service);
         if (excess == null || copy.freesMemory(command)) {
@@ -108,6 +152,9 @@ final class OpenTransaction implements Transaction {
     private <C, Q extends @Nullable Object, A extends @Nullable Object> A use(
             Service<C, Q, A> service, String key, Function<WorkingKey, Bytes> request) {
         scope.requireInside();
+        if (node.entities() != null) {
+            throw new IllegalStateException(EntityHost.NO_SERVICES);
+        }
         if (!service.isTransactional()) {
             throw new IllegalArgumentException(
                     service
@@ -146,6 +193,9 @@ final class OpenTransaction implements Transaction {
 
     private void requireOwnMachine() {
         scope.requireInside();
+        if (node.entities() != null) {
+            throw new IllegalStateException("this node hosts entities: use ask, instead of bytes");
+        }
         if (node.machines() instanceof Services) {
             throw new IllegalStateException(
                     "this node hosts services: pass the service to read and write, instead of"

@@ -46,6 +46,10 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private final Scheduler scheduler;
     private final TreeMap<String, Integer> hosted;
     private final boolean hostsServices;
+
+    /// What is hosted, for messages.
+    private final String noun;
+
     private final Map<Need, ArrayDeque<Held>> held = new LinkedHashMap<>();
 
     // versions whose first use is not recorded yet, by service
@@ -76,6 +80,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         this.scheduler = scheduler;
         hosted = new TreeMap<>(factory.versions());
         hostsServices = factory instanceof ServiceHost || !hosted.isEmpty();
+        noun = factory instanceof EntityHost ? "entity " : "service ";
         proposeAtNanos = scheduler.nanos();
     }
 
@@ -103,8 +108,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         for (Map.Entry<String, Integer> service : hosted.entrySet()) {
             int active = versions.active(service.getKey());
             if (active > service.getValue()) {
-                return "the cluster uses version %d of service %s, and this node has version %d: start it with the newer program"
-                        .formatted(active, service.getKey(), service.getValue());
+                return "the cluster uses version %d of %s, and this node has version %d: start it with the newer program"
+                        .formatted(active, noun + service.getKey(), service.getValue());
             }
         }
         return "";
@@ -115,6 +120,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     ///
     /// @param send gets the time that is left; must not block
     /// @param unsent gives the result if the nodes do not have it within `limit`
+    @Override
     public <T> CompletableFuture<T> whenActive(
             Need need,
             Duration limit,
@@ -318,10 +324,10 @@ public final class ServiceUpgrade implements ClientNode.Versions {
                 code,
                 Outcome.Retry.LATER,
                 /* leader= */ null,
-                "the request needs %sservice %s, and %s"
+                "the request needs %s%s, and %s"
                         .formatted(
                                 isFirstVersion ? "" : "version " + need.version() + " of ",
-                                need.service(),
+                                noun + need.service(),
                                 why));
     }
 }

@@ -2,6 +2,10 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Refusal;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Transaction;
@@ -63,9 +67,11 @@ public final class TransactionCalls {
     public TransactionCalls(ClientNode node) {
         this.node = node;
         hosted =
-                node.machines() instanceof ServiceHost host
-                        ? host.services().transactional()
-                        : List.of();
+                switch (node.machines()) {
+                    case ServiceHost host -> host.services().transactional();
+                    case EntityHost host -> List.copyOf(host.types().keySet());
+                    default -> List.of();
+                };
     }
 
     /// See [dev.quorate.node.TransactionClient#transact].
@@ -108,7 +114,7 @@ public final class TransactionCalls {
                     Bytes kept = workspace.access().keptResult(id, slot);
                     isFirst.set(kept == null);
                     if (kept == null) {
-                        kept = resultOf(workspace, used, codec, body).encode();
+                        kept = resultOf(workspace, used, codec, body);
                         workspace.access().keepResult(id, slot, kept);
                     }
                     return kept;
@@ -124,10 +130,20 @@ public final class TransactionCalls {
                     rejected.outcome().sentence()
                             + "; an earlier call with this id may have committed");
         }
+        if (kept.at(0) >= EntityResult.FIRST_TAG
+                && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
+            throw refused.toRefusal(formatsOf(refused.type()));
+        }
         return codec.decode(BodyScope.valueOf(kept));
     }
 
-    private <R extends @Nullable Object> ServiceAnswer resultOf(
+    private EntityFormats formatsOf(String name) {
+        EntityType type =
+                node.machines() instanceof EntityHost host ? host.types().get(name) : null;
+        return type == null ? EntityFormats.STANDARD : type.formats();
+    }
+
+    private <R extends @Nullable Object> Bytes resultOf(
             KeyWorkspace workspace,
             Set<String> used,
             Codec<R> codec,
@@ -135,13 +151,17 @@ public final class TransactionCalls {
         try {
             Bytes encoded = codec.encode(new OpenTransaction(node, workspace, used).run(body));
             var _ = codec.decode(encoded); // fails before the commit, and not after it
-            return new ServiceAnswer.Value(encoded);
+            return new ServiceAnswer.Value(encoded).encode();
+        } catch (Refusal refusal) {
+            workspace.rollBack();
+            String type = used.stream().findFirst().orElse("");
+            return EntityResult.Refused.of(type, formatsOf(type), refusal).encode();
         } catch (RejectedException rejected) {
             if (rejected.outcome().code() != Outcome.Code.REFUSED) {
                 throw rejected;
             }
             workspace.rollBack();
-            return new ServiceAnswer.Refused(rejected.outcome().sentence());
+            return new ServiceAnswer.Refused(rejected.outcome().sentence()).encode();
         }
     }
 
@@ -168,11 +188,11 @@ public final class TransactionCalls {
         for (int i = 0; i < slots.length; i++) {
             slots[i] = KeySlot.of(keys.get(i));
             for (String service : services) {
+                String key = new String(keys.get(i), StandardCharsets.UTF_8);
                 reads.add(
-                        new SlotBytes(
-                                slots[i],
-                                WorkingKey.fetching(
-                                        service, new String(keys.get(i), StandardCharsets.UTF_8))));
+                        node.machines() instanceof EntityHost host
+                                ? host.fetching(service, key)
+                                : new SlotBytes(slots[i], WorkingKey.fetching(service, key)));
             }
         }
         return new Declared(slots[0], SlotSet.of(slots), reads);
@@ -194,7 +214,7 @@ public final class TransactionCalls {
         CompletableFuture<R> start() {
             // the queries of a state machine would not see the buffered writes of other bodies
             submit(
-                    node.machines() instanceof Services
+                    node.machines() instanceof Services || node.entities() != null
                             ? TransactionJob.Mode.SHARED
                             : TransactionJob.Mode.ALONE);
             return result;

@@ -37,6 +37,9 @@ record JsonCodec<T extends @Nullable Object>(
         @Nullable ValueCheck values,
         Function<Bytes, @Nullable T> fallback)
         implements Codec<T> {
+    /// An attribute of readers that need neither their source nor a table of names of their own.
+    static final Object FIXED_NAMES = new Object();
+
     /// How the type relates to those of other versions of the program.
     ///
     /// @param format see [Codec#format]
@@ -137,6 +140,9 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     private ObjectReader readerOf(LongToIntFunction source) {
+        if (reader.getAttributes().getAttribute(FIXED_NAMES) != null) {
+            return reader;
+        }
         // parsers of one factory share a table of names, and each copies it to add the key of a map
         JsonFactory shared = reader.getFactory();
         JsonFactory own = shared.copy().setCodec(shared.getCodec());
@@ -195,5 +201,18 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public Codec<T> strict() {
         return stricter == null ? this : stricter;
+    }
+
+    @Override
+    public Codec<T> deterministic() {
+        return new JsonCodec<T>(
+                reader,
+                writer.withAttribute(SortingWriter.Scope.class, SortingWriter.Scope.UNORDERED),
+                evolution,
+                null,
+                null,
+                marks,
+                values,
+                fallback);
     }
 }

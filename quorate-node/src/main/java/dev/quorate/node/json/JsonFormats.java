@@ -12,7 +12,9 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.DeserializerFactoryConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerFactory;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.DeserializerFactory;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
@@ -41,7 +43,10 @@ public final class JsonFormats {
         /// Answers; without limits.
         REPLY,
         /// States; without limits, and maps keep their kind of order.
-        STATE
+        STATE,
+        /// Everything of entities; sets and maps are sorted, unless their declared type has an
+        /// order.
+        ROW
     }
 
     /// @param keepsDerived whether getters without a field are written, because a reader may use
@@ -92,6 +97,9 @@ public final class JsonFormats {
                         use == Use.STATE ? check.retiredFields() : check.writtenFields(),
                         writer(content, type));
         ValueCheck values = check.hasBeans() ? new ValueCheck(mapper) : null;
+        if (use == Use.ROW) {
+            return rowCodec(mapper, content, type, check, versions);
+        }
         // other values may be replies, whose encoding must not fail where earlier releases succeed
         ValueCheck states = use == Use.STATE ? values : null;
         UnaryOperator<JsonGenerator> marks = out -> new OrderWriter(out, use == Use.STATE);
@@ -132,6 +140,47 @@ public final class JsonFormats {
                 other);
     }
 
+    /// Both variants write the same bytes; only the strict one refuses unknown fields.
+    private static <T extends @Nullable Object> Codec<T> rowCodec(
+            ObjectMapper plain,
+            ObjectMapper exact,
+            JavaType type,
+            TypeCheck check,
+            JsonCodec.Evolution versions) {
+        ObjectWriter writer =
+                writer(exact, type)
+                        .withAttribute(
+                                SortingWriter.Scope.class,
+                                SortingWriter.declaresOrder(type)
+                                        ? SortingWriter.Scope.PROPERTIES
+                                        : SortingWriter.Scope.ALL);
+        ValueCheck values = check.hasBeans() ? new ValueCheck(plain) : null;
+        Function<ObjectMapper, ObjectReader> readers =
+                mapper ->
+                        check.hasFixedNames()
+                                ? reader(mapper, type).withAttribute(JsonCodec.FIXED_NAMES, true)
+                                : reader(mapper, type);
+        Codec<T> stricter =
+                new JsonCodec<T>(
+                        readers.apply(exact),
+                        writer,
+                        versions,
+                        null,
+                        null,
+                        out -> out,
+                        values,
+                        _ -> null);
+        return new JsonCodec<T>(
+                readers.apply(plain),
+                writer,
+                versions,
+                null,
+                stricter,
+                out -> out,
+                values,
+                _ -> null);
+    }
+
     private static ObjectReader reader(ObjectMapper mapper, JavaType type) {
         return mapper.readerFor(type).withAttribute(CompositeKeys.MAPPER, mapper);
     }
@@ -154,7 +203,9 @@ public final class JsonFormats {
                             mapper.getSerializerFactory()
                                     .withSerializerModifier(
                                             new UnusedProperties(
-                                                    new AbsentValues(plain), kind.omitsEmpty()));
+                                                    new AbsentValues(plain),
+                                                    kind.omitsEmpty(),
+                                                    kind.use() == Use.ROW));
                     return mapper.setSerializerFactory(
                             kind.keepsDerived()
                                     ? writers
@@ -195,7 +246,10 @@ public final class JsonFormats {
                         .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .build();
-        OrderReaders readers = new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE);
+        DeserializerFactory readers =
+                use == Use.ROW
+                        ? BeanDeserializerFactory.instance
+                        : new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE);
         ObjectMapper mapper =
                 new ObjectMapper(factory, null, new DefaultDeserializationContext.Impl(readers))
                         .setAnnotationIntrospector(new SealedTypes())

@@ -53,6 +53,7 @@ final class TypeCheck {
     private int version = 1;
     private boolean hasUntyped;
     private boolean hasBeans;
+    private boolean hasMaps;
     private long writtenFields;
     private long retiredFields;
 
@@ -89,6 +90,11 @@ final class TypeCheck {
     /// use any property.
     boolean hasUntyped() {
         return hasUntyped;
+    }
+
+    /// Whether all names in the JSON are those of properties, and none is data.
+    boolean hasFixedNames() {
+        return !hasMaps && !hasUntyped;
     }
 
     /// A hash of the names and types of all properties that are written.
@@ -140,6 +146,7 @@ final class TypeCheck {
     private void visitParts(JavaType type, String path) throws JsonMappingException {
         if (type.isContainerType() || type.isReferenceType()) {
             if (type.isMapLikeType()) {
+                hasMaps = true;
                 visitKey(type.getKeyType(), path + "[key]");
             }
             requireNaturalOrder(type, path);

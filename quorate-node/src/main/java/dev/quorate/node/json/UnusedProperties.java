@@ -26,7 +26,12 @@ final class UnusedProperties extends BeanSerializerModifier {
     private final transient AbsentValues absent;
     private final boolean omitsEmpty;
 
-    UnusedProperties(AbsentValues absent, boolean omitsEmpty) {
+    /// Whether the bytes must equal those of an older program, so that empty additions are left
+    /// out, too.
+    private final boolean isExact;
+
+    UnusedProperties(AbsentValues absent, boolean omitsEmpty, boolean isExact) {
+        this.isExact = isExact;
         this.absent = absent;
         this.omitsEmpty = omitsEmpty;
     }
@@ -82,7 +87,7 @@ final class UnusedProperties extends BeanSerializerModifier {
         public void serializeAsField(Object bean, JsonGenerator out, SerializerProvider provider)
                 throws Exception {
             boolean isOmitted =
-                    isEmpty(get(bean))
+                    (!isExact && isEmpty(get(bean)))
                             ? omitsEmpty
                             : isAdded(this) && absent.isUnused(bean, getMember());
             if (!isOmitted) {

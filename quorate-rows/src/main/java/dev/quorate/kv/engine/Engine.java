@@ -1,8 +1,10 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.types.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Sorted key–value store of bytes, shared by all groups of a node.
 ///
@@ -102,10 +104,14 @@ public interface Engine extends RowSource, AutoCloseable {
         default void passed(long removedRows) {}
     }
 
-    /// The rows at one moment. Used by one thread at a time.
-    interface View extends AutoCloseable {
-        /// Like [Engine#scan].
-        void scan(Bytes from, Bytes to, Visitor visitor);
+    /// The rows at one moment. Any number of threads may read it.
+    interface View extends RowSource, AutoCloseable {
+        @Override
+        default @Nullable Bytes get(Bytes key) {
+            List<Bytes> found = new ArrayList<>(1);
+            scan(key, RowOrder.after(key), (_, value) -> !found.add(value));
+            return found.isEmpty() ? null : found.getFirst();
+        }
 
         @Override
         void close();

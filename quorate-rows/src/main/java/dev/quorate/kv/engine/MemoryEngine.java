@@ -47,11 +47,11 @@ public final class MemoryEngine implements Engine {
 
     @Override
     public void scan(Bytes from, Bytes to, Visitor visitor) {
-        scan(from, to, Long.MAX_VALUE, visitor);
+        visit(range(from, to), Long.MAX_VALUE, visitor);
     }
 
-    private void scan(Bytes from, Bytes to, long lastWrite, Visitor visitor) {
-        for (Map.Entry<Bytes, Version> row : range(from, to).entrySet()) {
+    private static void visit(Map<Bytes, Version> range, long lastWrite, Visitor visitor) {
+        for (Map.Entry<Bytes, Version> row : range.entrySet()) {
             Bytes value = row.getValue().at(lastWrite);
             if (value != null && !visitor.row(row.getKey(), value)) {
                 return;
@@ -61,12 +61,7 @@ public final class MemoryEngine implements Engine {
 
     @Override
     public void scanBack(Bytes from, Bytes to, Visitor visitor) {
-        for (Map.Entry<Bytes, Version> row : range(from, to).descendingMap().entrySet()) {
-            Bytes value = row.getValue().value();
-            if (value != null && !visitor.row(row.getKey(), value)) {
-                return;
-            }
-        }
+        visit(range(from, to).descendingMap(), Long.MAX_VALUE, visitor);
     }
 
     private NavigableMap<Bytes, Version> range(Bytes from, Bytes to) {
@@ -169,7 +164,12 @@ public final class MemoryEngine implements Engine {
 
         @Override
         public void scan(Bytes from, Bytes to, Visitor visitor) {
-            MemoryEngine.this.scan(from, to, lastWrite, visitor);
+            visit(range(from, to), lastWrite, visitor);
+        }
+
+        @Override
+        public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+            visit(range(from, to).descendingMap(), lastWrite, visitor);
         }
 
         @Override

@@ -201,11 +201,16 @@ public final class RocksEngine implements Engine {
 
     @Override
     public void scanBack(Bytes from, Bytes to, Visitor visitor) {
-        try (ReadOptions newest = new ReadOptions();
-                Slice start = new Slice(from.toByteArray())) {
-            newest.setIterateLowerBound(start);
+        try (ReadOptions newest = new ReadOptions()) {
+            scanBack(from, to, newest, visitor);
+        }
+    }
+
+    private void scanBack(Bytes from, Bytes to, ReadOptions range, Visitor visitor) {
+        try (Slice start = new Slice(from.toByteArray())) {
+            range.setIterateLowerBound(start);
             db.<@Nullable Void>use(open -> {
-                scanBack(open, to, newest, visitor);
+                scanBack(open, to, range, visitor);
                 return null;
             });
         } catch (RocksDBException e) {
@@ -469,7 +474,16 @@ public final class RocksEngine implements Engine {
 
         @Override
         public void scan(Bytes from, Bytes to, Visitor visitor) {
-            RocksEngine.this.scan(from, to, options, visitor);
+            try (ReadOptions own = new ReadOptions(options)) {
+                RocksEngine.this.scan(from, to, own, visitor);
+            }
+        }
+
+        @Override
+        public void scanBack(Bytes from, Bytes to, Visitor visitor) {
+            try (ReadOptions own = new ReadOptions(options)) {
+                RocksEngine.this.scanBack(from, to, own, visitor);
+            }
         }
 
         @Override

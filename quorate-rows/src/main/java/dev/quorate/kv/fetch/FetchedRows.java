@@ -3,6 +3,8 @@ package dev.quorate.kv.fetch;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.transfer.RowQuery;
@@ -24,8 +26,8 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The stored rows of all groups, fetched on demand under the locks of one run. Only keys and
-/// elements exist here: each group derives the other rows itself.
+/// The stored rows of all groups, fetched on demand under the locks of one run. Only keys, entities
+/// and elements exist here: each group derives the other rows itself.
 public final class FetchedRows implements RowSource {
     /// The layout at the coordinator; groups exchange only suffixes.
     public static final Rows ROWS = new Rows(GroupId.METADATA, 0);
@@ -228,6 +230,9 @@ public final class FetchedRows implements RowSource {
 
     /// The slot of a row whose key was fetched.
     int slotOf(Bytes row) {
+        if (Rows.isEntityRow(row)) {
+            return Rows.entityOf(row).slot();
+        }
         return Rows.isDataRow(row)
                 ? KeySlot.of(Rows.keyOfData(row).toByteArray())
                 : collectionOf(row).slot();
@@ -240,8 +245,28 @@ public final class FetchedRows implements RowSource {
         return Objects.requireNonNull(headers.get(key));
     }
 
+    /// The query for the head of an entity.
+    public static SlotBytes fetching(EntityName name) {
+        return new SlotBytes(name.slot(), new RowQuery.Head(name.slot(), name).encode());
+    }
+
+    private @Nullable Bytes head(EntityName name) {
+        SlotBytes query = fetching(name);
+        Bytes head = access.read(query.slot(), query.content());
+        if (head.isEmpty()) {
+            return null;
+        }
+        EntityHead.decode(head)
+                .parts()
+                .forEach(part -> addStamp(query.slot(), part.stamp(), /* isStored= */ true));
+        return head;
+    }
+
     @Override
     public @Nullable Bytes get(Bytes row) {
+        if (Rows.isEntityRow(row)) {
+            return head(Rows.entityOf(row));
+        }
         if (!Rows.isDataRow(row)) {
             return Rows.isElementRow(row) ? collectionOf(row).get(row) : null;
         }

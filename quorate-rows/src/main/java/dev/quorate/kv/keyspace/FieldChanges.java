@@ -4,6 +4,7 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RemovedRanges;
 import dev.quorate.kv.engine.RowMerge;
 import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.kv.engine.RowSource;
 import dev.quorate.types.Bytes;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rows of fields that the present batch has changed, in order, so that a command sees what earlier
 /// ones of the batch have written.
-final class FieldChanges {
+final class FieldChanges implements RowSource {
     private final NavigableMap<Bytes, Optional<Bytes>> rows = new TreeMap<>(RowOrder.UNSIGNED);
     private final RemovedRanges merged;
 
@@ -26,7 +27,8 @@ final class FieldChanges {
         merged.changed(row, value != null);
     }
 
-    @Nullable Bytes get(Bytes row) {
+    @Override
+    public @Nullable Bytes get(Bytes row) {
         return merged.get(row);
     }
 
@@ -43,12 +45,14 @@ final class FieldChanges {
     }
 
     /// Visits the rows in `[from, to)`, changes included. The visitor must not change any.
-    void scan(Bytes from, Bytes to, Engine.Visitor visitor) {
+    @Override
+    public void scan(Bytes from, Bytes to, Engine.Visitor visitor) {
         merged.scan(from, to, visitor);
     }
 
     /// Like [#scan], from the last row to the first.
-    void scanBack(Bytes from, Bytes to, Engine.Visitor visitor) {
+    @Override
+    public void scanBack(Bytes from, Bytes to, Engine.Visitor visitor) {
         merged.scanBack(from, to, visitor);
     }
 }

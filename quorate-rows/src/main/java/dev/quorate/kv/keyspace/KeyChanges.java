@@ -5,12 +5,14 @@ import dev.quorate.service.Change;
 import dev.quorate.service.ChangeHistory;
 import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's keys, their events, and messages. They become visible when their
 /// entry is written.
@@ -33,6 +35,9 @@ public final class KeyChanges {
     private Recent events;
     private Recent messages;
     private LostChannels lost;
+    private KeyHistory entityHistory;
+    private Recent entities;
+    private boolean hasEntities;
     private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
     private long index;
     private long stampMicros;
@@ -104,6 +109,8 @@ public final class KeyChanges {
         history = new KeyHistory(appliedIndex, BYTES_MAX);
         changes = new Recent(history.recent(), Integer.MAX_VALUE);
         events = new Recent(new ChangeHistory(appliedIndex, burstBytesMax), BYTES_MAX);
+        entityHistory = new KeyHistory(appliedIndex, ChangeHistory.BYTES_MAX);
+        entities = new Recent(entityHistory.recent(), Integer.MAX_VALUE);
         lost = new LostChannels(appliedIndex);
         messages =
                 new Recent(
@@ -162,6 +169,7 @@ public final class KeyChanges {
     /// The present entry removes keys of a vShard that another group owns.
     public void removed(VShardId vshard) {
         history.removed(vshard, index);
+        entityHistory.removed(vshard, index);
     }
 
     /// Starts to send the changes of a vShard to its next owner.
@@ -172,6 +180,29 @@ public final class KeyChanges {
     /// The present entry carries a part of another group's [#export].
     public void receive(Bytes part) {
         history.receive(part, index);
+    }
+
+    /// Lets moves carry the events of entities.
+    public void includeEntities() {
+        hasEntities = true;
+    }
+
+    /// The written events of entities.
+    public KeyHistory ofEntities() {
+        return entityHistory;
+    }
+
+    /// Like [#export] for these events; null if the program has no entities.
+    public KeyHistory.@Nullable Export exportEntities(
+            VShardId vshard, ShardedStateMachine.Move move) {
+        return hasEntities && ClusterFeature.ENTITIES.isIn(move.clusterVersion())
+                ? entityHistory.export(vshard, move)
+                : null;
+    }
+
+    /// Like [#receive] for these events.
+    public void receiveEntities(Bytes part) {
+        entityHistory.receive(part, index);
     }
 
     private void add(Bytes key, Bytes content, List<KeyEvent> caused) {
@@ -199,7 +230,8 @@ public final class KeyChanges {
     public enum Feed {
         CHANGES,
         EVENTS,
-        MESSAGES
+        MESSAGES,
+        ENTITIES
     }
 
     private Recent of(Feed feed) {
@@ -207,6 +239,7 @@ public final class KeyChanges {
             case CHANGES -> changes;
             case EVENTS -> events;
             case MESSAGES -> messages;
+            case ENTITIES -> entities;
         };
     }
 
@@ -217,7 +250,8 @@ public final class KeyChanges {
         return taken;
     }
 
-    /// The present entry contains something that a transaction has [taken][#take].
+    /// The present entry contains an entity's event, or something that a transaction has
+    /// [taken][#take].
     public void replay(Feed feed, Bytes key, Bytes content) {
         of(feed).unwritten.add(new Change(index, stampMicros, key, content));
     }
@@ -227,6 +261,7 @@ public final class KeyChanges {
         changes.written(writtenIndex, stampMicros);
         events.written(writtenIndex, stampMicros);
         messages.written(writtenIndex, stampMicros);
+        entities.written(writtenIndex, stampMicros);
     }
 
     /// The written changes of keys.

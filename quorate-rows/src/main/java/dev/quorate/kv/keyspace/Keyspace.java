@@ -1,6 +1,7 @@
 package dev.quorate.kv.keyspace;
 
 import dev.quorate.api.LockedSlots;
+import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
@@ -42,6 +43,7 @@ public final class Keyspace {
     private final @Nullable HeldKeys held;
     private WriteSet pending = new WriteSet();
     private Status status;
+    private volatile EntityRows entities;
     private Semantics semantics = Semantics.LATEST;
     private long lastWrite;
     private long writtenBytes;
@@ -89,9 +91,11 @@ public final class Keyspace {
         this.expiries = new ExpiryIndex(engine, rows);
         this.remains = new ElementSweep(engine, rows);
         this.watched = new KeyVersions(rows, fields, this::setRow);
+        List<Remembered> results = kept.all();
+        entities = new EntityRows(this, rows, fields, results);
         if (held == null) {
             watched.load();
-            expiries.load(kept.all());
+            expiries.load(results);
             remains.load(status.stampMicros());
         }
     }
@@ -249,6 +253,10 @@ public final class Keyspace {
     /// @param value null to remove it
     public void load(Bytes suffix, @Nullable Bytes value) {
         Bytes row = rows.withSuffix(suffix);
+        if (Rows.isEntityRow(row)) {
+            entities.copy(row, value);
+            return;
+        }
         if (!Rows.isData(suffix)) {
             change(row, value);
             remains.moved(entryMicros, pending);
@@ -268,6 +276,8 @@ public final class Keyspace {
                 watched.changed(key, entryMicros); // the transaction may have created it, too
             }
             replace(key, value);
+        } else if (Rows.isEntityRow(row)) {
+            entities.copy(row, value);
         } else {
             change(row, value);
             if (!Rows.isElementRow(row)) {
@@ -501,7 +511,7 @@ public final class Keyspace {
     }
 
     /// Changes a row of a vShard that is no data row.
-    private void change(Bytes row, @Nullable Bytes value) {
+    void change(Bytes row, @Nullable Bytes value) {
         work.write(row, value == null ? 0 : value.length());
         setRow(row, value);
     }
@@ -579,7 +589,11 @@ public final class Keyspace {
     /// Leaves the fields whose names begin with `start` to [#sweepFields].
     public void removeFieldsLater(Bytes key, Cell hash, Bytes start) {
         int vshard = KeySlot.vshardOf(key.toByteArray()).value();
-        pending.put(rows.remains(vshard, hash.stamp(), start), Bytes.EMPTY);
+        removeLater(rows.remains(vshard, hash.stamp(), start));
+    }
+
+    void removeLater(Bytes mark) {
+        pending.put(mark, Bytes.EMPTY);
         remains.marked();
     }
 
@@ -631,6 +645,11 @@ public final class Keyspace {
         return expiries.due(micros, max);
     }
 
+    /// The entities, until the next [#undo].
+    public EntityRows entities() {
+        return entities;
+    }
+
     /// The kept results.
     public KeptRows kept() {
         return kept;
@@ -639,6 +658,7 @@ public final class Keyspace {
     /// An entry has replaced results, perhaps those that say which vShards are being received.
     public void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
         expiries.replaced(obsolete, next);
+        entities.replaced(obsolete, next);
         if (next != null && ShardRow.isOne(next)) {
             ShardRow row = ShardRow.of(next);
             if (row.state() == ShardRow.State.AWAY || row.state() == ShardRow.State.RECEIVING) {
@@ -656,6 +676,7 @@ public final class Keyspace {
     /// Writes all changes together with the applied position.
     public void write() {
         pending.put(rows.status(), status.encode());
+        entities.writeSizes(pending);
         pending.after(lastWrite);
         isPartlyWritten = entryMicros != 0;
         pending.partial(isPartlyWritten);
@@ -680,7 +701,9 @@ public final class Keyspace {
         lastRead = null;
         fields.clear();
         status = storedStatus();
-        expiries.load(kept.all());
+        List<Remembered> results = kept.all();
+        entities = new EntityRows(this, rows, fields, results);
+        expiries.load(results);
         stamps.undo();
         watched.load();
         entryMicros = 0;

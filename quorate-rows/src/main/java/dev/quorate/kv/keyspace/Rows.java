@@ -19,12 +19,15 @@ import java.util.List;
 /// group:8  1  generation:8  0  1                           sweep due:  stamp:8
 /// group:8  1  generation:8  0  2  vshard:2  hash:6         watched:    version:8 registered:8
 /// group:8  1  generation:8  0  3  database:1               count:      keys:8
+/// group:8  1  generation:8  0  4  type                     size:       entities:8 bytes:8
 /// group:8  1  generation:8  1  vshard:2  key               data:       kind:1 expiry:8 value
 /// group:8  1  generation:8  2  expiry:8  vshard:2  key     expiry:     (empty)
 /// group:8  1  generation:8  3  name                        remembered: result
 /// group:8  1  generation:8  4  vshard:2  stamp:8  name     element of a collection: value
 /// group:8  1  generation:8  5  vshard:2  stamp:8  start    removed collection, or a part of one,
 ///                                                          whose elements remain: (empty)
+/// group:8  1  generation:8  6  vshard:2  type 0 key        entity:     see EntityHead
+/// group:8  1  generation:8  7  slot:2  time:8  type 0 key  timer:      (empty)
 /// ```
 ///
 /// The group comes first, so that a command in the wrong group's log cannot change rows of another
@@ -45,8 +48,13 @@ public final class Rows {
     /// Kind of the marks of removed elements that still have rows.
     public static final byte REMAINS = 5;
 
+    /// Kind of the heads of entities.
+    public static final byte ENTITY = ExportRequest.ENTITY_ROW;
+
+    private static final byte TIMER = 7;
+
     /// Kinds of rows that move with their vShard.
-    public static final List<Byte> SHARD_KINDS = List.of(DATA, FIELD, REMAINS);
+    public static final List<Byte> SHARD_KINDS = List.of(DATA, FIELD, REMAINS, ENTITY);
 
     private static final int GENERATION_BYTES = 2 * Long.BYTES + 1;
     private static final int PREFIX_BYTES = GENERATION_BYTES + 1;
@@ -128,7 +136,7 @@ public final class Rows {
     ///
     /// @throws IllegalArgumentException if the suffix is invalid
     public Bytes withSuffix(Bytes suffix) {
-        if (suffix.isEmpty() || suffix.at(0) < STATUS || suffix.at(0) > REMAINS) {
+        if (suffix.isEmpty() || suffix.at(0) < STATUS || suffix.at(0) > TIMER) {
             throw new IllegalArgumentException("unknown kind of row");
         }
         ByteBuffer row = ByteBuffer.allocate(GENERATION_BYTES + suffix.length());
@@ -239,7 +247,7 @@ public final class Rows {
     }
 
     /// Name of a field.
-    static Bytes nameOfField(Bytes fieldRow) {
+    public static Bytes nameOfField(Bytes fieldRow) {
         return end(fieldRow, PREFIX_BYTES + VSHARD_BYTES + Long.BYTES);
     }
 
@@ -366,5 +374,64 @@ public final class Rows {
     /// Whether a suffix is that of an element.
     public static boolean isElement(Bytes suffix) {
         return !suffix.isEmpty() && suffix.at(0) == FIELD;
+    }
+
+    /// The head row of an entity.
+    public Bytes entity(EntityName name) {
+        return entityFrom(name.slot() / KeySlot.PER_VSHARD, name.encode());
+    }
+
+    /// Start of the heads of a vShard from an encoded name on.
+    public Bytes entityFrom(int vshard, Bytes name) {
+        ByteBuffer row = begin(ENTITY, VSHARD_BYTES + name.length()).putShort((short) vshard);
+        name.writeTo(row);
+        return finish(row);
+    }
+
+    /// Whether a row is the head of an entity.
+    public static boolean isEntityRow(Bytes row) {
+        return row.at(GENERATION_BYTES) == ENTITY;
+    }
+
+    /// The entity of a head row.
+    public static EntityName entityOf(Bytes row) {
+        return EntityName.decode(end(row, PREFIX_BYTES + VSHARD_BYTES));
+    }
+
+    Bytes timer(TimerIndex.Timer timer) {
+        ByteBuffer row = begin(TIMER, Short.BYTES + Long.BYTES + timer.name().length());
+        timer.name().writeTo(row.putShort((short) timer.slot()).putLong(timer.micros()));
+        return finish(row);
+    }
+
+    /// Start of the timers of a slot.
+    public Bytes timersFrom(int slot) {
+        return finish(begin(TIMER, Short.BYTES).putShort((short) slot));
+    }
+
+    /// The slot of a timer's row.
+    public static int slotOfTimer(Bytes row) {
+        return row.asBuffer().getShort(PREFIX_BYTES);
+    }
+
+    static TimerIndex.Timer timerOf(Bytes row) {
+        return new TimerIndex.Timer(
+                slotOfTimer(row),
+                row.asBuffer().getLong(PREFIX_BYTES + Short.BYTES),
+                end(row, PREFIX_BYTES + Short.BYTES + Long.BYTES));
+    }
+
+    /// Row with the size of a type's entities; it exists while there are any.
+    public Bytes size(String type) {
+        return withSuffix(Bytes.utf8("\0\4" + type));
+    }
+
+    /// End of these rows.
+    public Bytes sizesEnd() {
+        return withSuffix(Bytes.wrap(new byte[] {STATUS, 5}));
+    }
+
+    static String typeOfSize(Bytes row) {
+        return end(row, PREFIX_BYTES + 1).toUtf8();
     }
 }

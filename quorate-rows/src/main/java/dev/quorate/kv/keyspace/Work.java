@@ -177,6 +177,8 @@ public final class Work {
         checkRoom(0);
     }
 
+    /// Called before work of a known size.
+    ///
     /// @throws LimitExceeded if fewer steps are left
     public void checkRoom(long steps) {
         if (left < steps) {

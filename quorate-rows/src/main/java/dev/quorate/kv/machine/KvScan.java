@@ -2,13 +2,13 @@ package dev.quorate.kv.machine;
 
 import dev.quorate.api.StateScan;
 import dev.quorate.kv.engine.Engine;
-import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.Rows;
-import dev.quorate.kv.keyspace.Status;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,6 +30,9 @@ final class KvScan implements StateScan {
     private enum Content {
         KEYS,
         EXPIRIES,
+        ENTITIES,
+        TIMERS,
+        SIZES,
         ELEMENTS,
         STREAM_ELEMENTS
     }
@@ -37,7 +40,7 @@ final class KvScan implements StateScan {
     /// Rows that are still to be read.
     private record Range(Content content, Bytes from, Bytes to) {}
 
-    private final EngineReference engineReference;
+    private final FrozenRows frozen;
     private final Engine.View view;
     private final Rows rows;
     private final long stampMicros;
@@ -46,20 +49,25 @@ final class KvScan implements StateScan {
     private List<Row> page = new ArrayList<>();
     private long readBytes;
 
-    /// @param engineReference keeps the engine open; closed together with the view
-    /// @param status of the rows in the view
-    KvScan(EngineReference engineReference, Engine.View view, Rows rows, Status status) {
-        this.engineReference = engineReference;
-        this.view = view;
-        this.rows = rows;
-        stampMicros = status.stampMicros();
-        uncountedKeys = status.keys();
+    KvScan(FrozenRows frozen) {
+        this.frozen = frozen;
+        view = frozen.view();
+        rows = frozen.rows();
+        stampMicros = frozen.status().stampMicros();
+        uncountedKeys = frozen.status().keys();
         ranges.add(
                 new Range(
                         Content.KEYS,
                         rows.dataFrom(0, Bytes.EMPTY),
                         rows.dataFrom(VShardId.COUNT, Bytes.EMPTY)));
         ranges.add(new Range(Content.EXPIRIES, rows.expiryFrom(stampMicros + 1), rows.expiryEnd()));
+        ranges.add(
+                new Range(
+                        Content.ENTITIES,
+                        rows.shardFrom(Rows.ENTITY, 0),
+                        rows.shardFrom(Rows.ENTITY, VShardId.COUNT)));
+        ranges.add(new Range(Content.TIMERS, rows.timersFrom(0), rows.timersFrom(KeySlot.COUNT)));
+        ranges.add(new Range(Content.SIZES, rows.size(""), rows.sizesEnd()));
     }
 
     @Override
@@ -91,7 +99,8 @@ final class KvScan implements StateScan {
                         Bytes after =
                                 Bytes.wrap(Arrays.copyOf(row.toByteArray(), row.length() + 1));
                         Range rest = new Range(range.content(), after, range.to());
-                        if (range.content() == Content.KEYS) {
+                        if (range.content() == Content.KEYS
+                                || range.content() == Content.ENTITIES) {
                             ranges.addLast(
                                     rest); // behind this page's elements, so that few ranges wait
                         } else {
@@ -100,6 +109,9 @@ final class KvScan implements StateScan {
                     }
                     switch (range.content()) {
                         case KEYS -> addKey(row, value);
+                        case ENTITIES -> addEntity(row, value);
+                        case TIMERS -> add(Rows.slotOfTimer(row) / KeySlot.PER_VSHARD, row, value);
+                        case SIZES -> page.add(new Row(null, Rows.suffix(row), value));
                         case EXPIRIES ->
                                 add(
                                         KeySlot.vshardOf(Rows.keyOf(row).toByteArray()).value(),
@@ -109,6 +121,22 @@ final class KvScan implements StateScan {
                     }
                     return goesOn;
                 });
+    }
+
+    private void addEntity(Bytes row, Bytes value) {
+        int vshard = Rows.shardOf(row);
+        add(vshard, row, value);
+        try {
+            for (EntityHead.Part part : EntityHead.decode(value).parts()) {
+                ranges.addFirst(
+                        new Range(
+                                Content.ELEMENTS,
+                                rows.field(vshard, part.stamp(), Bytes.EMPTY),
+                                rows.field(vshard, part.stamp() + 1, Bytes.EMPTY)));
+            }
+        } catch (MalformedBytes _) {
+            // a damaged row is compared as it is
+        }
     }
 
     private void addKey(Bytes row, Bytes value) {
@@ -161,7 +189,6 @@ final class KvScan implements StateScan {
 
     @Override
     public void close() {
-        view.close();
-        engineReference.close();
+        frozen.close();
     }
 }

@@ -65,7 +65,7 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
     private final KeyChanges changes;
     private final KeyExport export;
     private final List<Function<Keyspace, RowProgram>> factories;
-    private Keyspace keys;
+    private volatile Keyspace keys;
     private List<RowProgram> programs;
     private long durableApplied;
 
@@ -258,6 +258,11 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
             export.ownership().kept(name);
         }
         keys.replaced(command.forget(), name);
+        if (command.command().isEmpty()
+                && name == null
+                && keys.entities().due(command.stampMicros()) != null) {
+            programs.getFirst().fireTimers(command.stampMicros(), sweepMax);
+        }
         keys.applied(command.index(), command.stampMicros());
         return result;
     }
@@ -436,7 +441,9 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
 
     @Override
     public long tickAtMicros() {
-        return keys.hasRemains() ? 0 : keys.firstExpiryMicros();
+        return keys.hasRemains()
+                ? 0
+                : Math.min(keys.firstExpiryMicros(), keys.entities().firstTimerMicros());
     }
 
     @Override
@@ -451,9 +458,17 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
 
     @Override
     public Checkpoint checkpoint() {
-        Rows rows = generations.current();
-        Engine.View view = engine.view();
-        KvCheckpoint frozen = new KvCheckpoint(engineReference.another(), view, rows);
+        return new KvCheckpoint(freeze());
+    }
+
+    /// The rows at this moment.
+    protected final FrozenRows freeze() {
+        FrozenRows frozen =
+                new FrozenRows(
+                        generations.current(),
+                        keys.status(),
+                        engine.view(),
+                        engineReference.another());
         try {
             engine.requireKept(keys.lastWrite());
             return frozen;
@@ -465,16 +480,7 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
 
     @Override
     public StateScan scan() {
-        Rows rows = generations.current();
-        Engine.View view = engine.view();
-        KvScan scan = new KvScan(engineReference.another(), view, rows, keys.status());
-        try {
-            engine.requireKept(keys.lastWrite());
-            return scan;
-        } catch (GoneBack back) {
-            scan.close();
-            throw back;
-        }
+        return new KvScan(freeze());
     }
 
     /// Loads the rows under an unused generation, then switches to this generation and stores its

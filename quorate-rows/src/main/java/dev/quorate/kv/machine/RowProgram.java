@@ -1,6 +1,7 @@
 package dev.quorate.kv.machine;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -22,6 +23,12 @@ public interface RowProgram {
     ///
     /// @param nowMicros wall clock, for display only
     Bytes query(Bytes query, long logMicros, long nowMicros);
+
+    /// Fires the timers of entities that are due, at most `max`. Called on a machine's first
+    /// program.
+    default void fireTimers(long stampMicros, int max) {
+        throw new UnknownCommand("a timer of an entity is due, and this node hosts no entities");
+    }
 
     SlotSet slotsOf(Bytes command);
 

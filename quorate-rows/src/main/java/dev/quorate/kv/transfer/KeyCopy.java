@@ -31,6 +31,9 @@ public final class KeyCopy implements Copy, RowObserver {
     /// In place of the name of a row: the value has changes for watches.
     private static final Bytes CHANGES = Bytes.EMPTY;
 
+    /// The same for the watches of entities.
+    private static final Bytes ENTITY_EVENTS = Bytes.wrap(new byte[] {-1});
+
     /// At the start of a piece, in the form of a removed row without a name: the target must record
     /// changes for the archive.
     private static final Bytes ARCHIVED = new BytesWriter().bytes(Bytes.EMPTY).u8(0).finish();
@@ -52,6 +55,7 @@ public final class KeyCopy implements Copy, RowObserver {
     private final BooleanSupplier isArchived;
     private boolean hasToldOfArchive;
     private KeyHistory.@Nullable Export export;
+    private KeyHistory.@Nullable Export entityExport;
     private final Set<Bytes> changed = new LinkedHashSet<>();
 
     // the kind of rows that is being read, and the first row that was not; all were read at the end
@@ -85,6 +89,7 @@ public final class KeyCopy implements Copy, RowObserver {
                 !ClusterFeature.MOVING_WATCHES.isIn(move.clusterVersion())
                         ? null
                         : history.export(vshard, move);
+        entityExport = history.exportEntities(vshard, move);
     }
 
     private Bytes start(int ofKind) {
@@ -149,6 +154,10 @@ public final class KeyCopy implements Copy, RowObserver {
         if (!part.isEmpty()) {
             out.bytes(CHANGES).u8(1).bytes(part);
         }
+        Bytes events = entityExport == null ? Bytes.EMPTY : entityExport.next(isLast);
+        if (!events.isEmpty()) {
+            out.bytes(ENTITY_EVENTS).u8(1).bytes(events);
+        }
         return new Piece(out.finish(), isLast);
     }
 
@@ -192,6 +201,8 @@ public final class KeyCopy implements Copy, RowObserver {
             Bytes value = in.u8() == 0 ? null : in.bytes();
             if (suffix.equals(CHANGES) && value != null) {
                 history.receive(value);
+            } else if (suffix.equals(ENTITY_EVENTS) && value != null) {
+                history.receiveEntities(value);
             } else if (suffix.isEmpty()) {
                 archived.run();
             } else {

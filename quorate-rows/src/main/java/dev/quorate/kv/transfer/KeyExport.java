@@ -47,7 +47,7 @@ public final class KeyExport implements AutoCloseable {
 
     /// A kept state.
     private record Frozen(
-            Status status, Engine.View view, EngineReference engineReference, Rows rows)
+            Status status, long keys, Engine.View view, EngineReference engineReference, Rows rows)
             implements HeldViews.View {
         @Override
         public void close() {
@@ -101,11 +101,11 @@ public final class KeyExport implements AutoCloseable {
                                 () ->
                                         new Frozen(
                                                 status,
+                                                status.keys() + keys.entities().count(),
                                                 engine.view(),
                                                 engineReference.another(),
                                                 rows));
-                yield new ExportRequest.Opened(open.status.keys(), open.status.stampMicros())
-                        .encode();
+                yield new ExportRequest.Opened(open.keys, open.status.stampMicros()).encode();
             }
             case ExportRequest.Read read -> {
                 Frozen open = views.use(KIND, read.number());

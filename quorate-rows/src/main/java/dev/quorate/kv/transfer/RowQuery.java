@@ -1,5 +1,6 @@
 package dev.quorate.kv.transfer;
 
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -40,11 +41,15 @@ public sealed interface RowQuery {
     record Page(int slot, Bytes from, Bytes to, boolean isBackward, int rowsMax)
             implements RowQuery {}
 
+    /// The head of an entity. The reply is that row, and empty if there is none.
+    record Head(int slot, EntityName name) implements RowQuery {}
+
     /// Encodes the query.
     default Bytes encode() {
         BytesWriter out = header().i32(slot());
         switch (this) {
             case Key key -> out.u8(0).bytes(key.key()).i32(key.bytesMax()).list(key.names());
+            case Head head -> out.u8(2).bytes(head.name().encode());
             case Page page ->
                     out.u8(1)
                             .bytes(page.from())
@@ -64,9 +69,11 @@ public sealed interface RowQuery {
             return null;
         }
         int slot = RowWrites.slotOf(in);
-        return in.below(2) == 0
-                ? new Key(slot, in.bytes(), in.i32(), in.list())
-                : new Page(slot, element(in), element(in), in.below(2) == 1, in.i32());
+        return switch (in.below(3)) {
+            case 0 -> new Key(slot, in.bytes(), in.i32(), in.list());
+            case 1 -> new Page(slot, element(in), element(in), in.below(2) == 1, in.i32());
+            default -> new Head(slot, EntityName.decode(in.bytes()));
+        };
     }
 
     private static Bytes element(BytesReader in) {

@@ -12,6 +12,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,10 @@ public final class RowReplies {
             case RowQuery.Key key ->
                     reply.key(key, keys.version(key.key()), keys.timeOf(key.key(), micros));
             case RowQuery.Page page -> reply.page(page);
+            case RowQuery.Head head -> {
+                return Objects.requireNonNullElse(
+                        engine.get(keys.rows().entity(head.name())), Bytes.EMPTY);
+            }
         }
         return reply.out.finish();
     }

@@ -1,5 +1,6 @@
 // The console: chooses the page by the address, and refreshes it.
 import {activityPage} from './console/activity.js';
+import {entitiesPage} from './console/entities.js';
 import {readCluster} from './console/api.js';
 import {backupsPage} from './console/backups.js';
 import {update} from './console/dom.js';
@@ -11,7 +12,7 @@ import {rereadSlowLog, slowLogPage} from './console/slowlog.js';
 
 const PERIOD_MS = 3000;
 const PAGES = new Map([
-  ['nodes', nodePage], ['groups', groupPage], ['activity', activityPage],
+  ['nodes', nodePage], ['groups', groupPage], ['activity', activityPage], ['entities', entitiesPage],
   ['events', eventsPage], ['slowlog', slowLogPage], ['backups', backupsPage]]);
 
 const byId = id => document.getElementById(id);

@@ -1,0 +1,134 @@
+package dev.quorate.entities;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityType;
+import dev.quorate.kv.engine.MemoryEngine;
+import dev.quorate.kv.engine.RocksEngine;
+import dev.quorate.kv.engine.RocksMemory;
+import dev.quorate.kv.machine.RowHost;
+import dev.quorate.kv.machine.RowStorage;
+import dev.quorate.kv.machine.StoppedRows;
+import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.recovery.StoppedMachines;
+import dev.quorate.types.GroupId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The entity types that a node hosts. Immutable, so several nodes of a JVM may share it.
+///
+/// ```java
+/// Quorate node = Quorate.start(config, Entities.of(CUSTOMER, ORDER));
+/// ```
+///
+/// The node keeps them in RocksDB in its directory, or on the heap if the setting `engine` is
+/// `memory`. Every node must host the same types. To add one, restart the nodes one by one with it:
+/// its messages wait until all nodes have it.
+public final class Entities implements StateMachineFactory, EntityHost.Unopened {
+    private static final long STORE_BYTES_MIN = 16 << 20;
+
+    private final SortedMap<String, EntityType> types;
+    private final @Nullable RowHost store;
+
+    private Entities(SortedMap<String, EntityType> types, @Nullable RowHost store) {
+        this.types = types;
+        this.store = store;
+    }
+
+    /// Hosts these types.
+    public static Entities of(Entity<?>... hosted) {
+        SortedMap<String, EntityType> types = new TreeMap<>();
+        for (Entity<?> entity : hosted) {
+            if (types.put(entity.name(), entity.type()) != null) {
+                throw new IllegalArgumentException("there are two entities " + entity.name());
+            }
+        }
+        return new Entities(Collections.unmodifiableSortedMap(types), null);
+    }
+
+    /// Hosts the Redis store, too. Both use its engine, and neither sees the keys of the other.
+    ///
+    /// @param redis the node's `KvStateMachines`, which the caller closes after the node
+    /// @throws IllegalArgumentException for services, tables and other machines
+    public Entities beside(StateMachineFactory redis) {
+        if (!(redis instanceof RowHost rows)) {
+            throw new IllegalArgumentException(
+                    "entities can share a node only with KvStateMachines: host a service through a"
+                            + " ServiceAdapter, and tables or other machines in another cluster");
+        }
+        return new Entities(types, rows);
+    }
+
+    /// The entities of stopped nodes, for a recovery from Java. Their rows must be in `data` of
+    /// each node's directory.
+    public StoppedMachines stopped() {
+        return new StoppedRows(Entities::storage, inMemory()::machine);
+    }
+
+    /// The entities outside of a node.
+    ///
+    /// @hidden
+    public HostedEntities inMemory() {
+        return new HostedEntities(types, store, () -> RowStorage.of(new MemoryEngine()));
+    }
+
+    /// @hidden
+    @Override
+    public EntityHost openFor(QuorateConfig config) {
+        Path states = new NodeDirectory(config.directory()).states();
+        if (hasSavedStates(states)) {
+            throw new StartRefused(
+                    states
+                            + " has the states of services, and a node cannot change to entities."
+                            + " Back up the cluster with its former program, and restore that into"
+                            + " a new one that hosts a ServiceAdapter.");
+        }
+        return new HostedEntities(types, store, () -> storage(config));
+    }
+
+    private static boolean hasSavedStates(Path states) {
+        try (Stream<Path> files = Files.isDirectory(states) ? Files.list(states) : Stream.empty()) {
+            return files.anyMatch(file -> file.getFileName().toString().endsWith(".state"));
+        } catch (IOException failure) {
+            throw new StartRefused(states + " cannot be read: " + failure, failure);
+        }
+    }
+
+    private static RowStorage storage(QuorateConfig config) {
+        Path data = new NodeDirectory(config.directory()).data();
+        try {
+            Files.createDirectories(data);
+        } catch (IOException failure) {
+            throw new StartRefused(data + " cannot be created: " + failure, failure);
+        }
+        if (config.doors().engine().equals("memory")) {
+            return RowStorage.memory(data);
+        }
+        OptionalLong memory = config.memoryBytes();
+        return RowStorage.of(
+                memory.isEmpty()
+                        ? RocksEngine.open(data)
+                        : RocksEngine.open(
+                                data,
+                                RocksMemory.of(Math.max(STORE_BYTES_MIN, memory.getAsLong() / 4))));
+    }
+
+    /// Refuses: only a node can open the machines, because they need its directory.
+    @Override
+    public StateMachine open(GroupId group) {
+        throw new IllegalStateException(
+                "pass Entities itself to Quorate.start, and not within another factory");
+    }
+}

@@ -1,0 +1,116 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityException.Kind;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityType;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Confines a handle to its call (rule K1), counts its work (K5), and remembers what a handler must
+/// not catch away (K2).
+final class CallGuard {
+    private final EntityType type;
+    private final Thread owner = Thread.currentThread();
+    private volatile boolean isClosed;
+    private long readBytes;
+    private long writtenBytes;
+
+    /// Ends the call with the same result on all replicas.
+    private @Nullable EntityException misuse;
+
+    /// A failure of this engine, JVM or program, which must never become a result.
+    private @Nullable Throwable fatal;
+
+    CallGuard(EntityType type) {
+        this.type = type;
+    }
+
+    /// Runs a method of the handle.
+    <T extends @Nullable Object> T use(Supplier<T> method) {
+        if (isClosed || !owner.equals(Thread.currentThread())) {
+            throw new EntityException(
+                    Kind.HANDLE_CLOSED,
+                    "a handle of "
+                            + type
+                            + " was used after its call, or on another thread: use it only in its"
+                            + " handler");
+        }
+        throwIfFatal();
+        if (misuse != null) {
+            throw misuse;
+        }
+        try {
+            return method.get();
+        } catch (EntityException refused) {
+            misuse = refused;
+            throw refused;
+        } catch (Error failure) {
+            fatal = failure;
+            throw failure;
+        }
+    }
+
+    /// The same for a method without a result.
+    void run(Runnable method) {
+        var _ =
+                use(() -> {
+                    method.run();
+                    return true;
+                });
+    }
+
+    /// Reads or decodes stored rows.
+    <T extends @Nullable Object> T load(Supplier<T> access) {
+        try {
+            return access.get();
+        } catch (EntityException limit) {
+            throw limit;
+        } catch (RuntimeException failure) {
+            fatal = failure;
+            throw failure;
+        }
+    }
+
+    void read(long bytes) {
+        readBytes += EntityLimits.ROW_BYTES + bytes;
+        if (readBytes > EntityLimits.READ_BYTES) {
+            throw tooMuch("reads more than " + EntityLimits.READ_BYTES + " bytes");
+        }
+    }
+
+    void write(long bytes) {
+        writtenBytes += EntityLimits.ROW_BYTES + bytes;
+        if (writtenBytes > EntityLimits.WRITTEN_BYTES) {
+            throw tooMuch("writes more than " + EntityLimits.WRITTEN_BYTES + " bytes");
+        }
+    }
+
+    EntityException tooMuch(String what) {
+        return new EntityException(
+                Kind.TOO_LARGE,
+                "one call of " + type + " " + what + ": divide the work among several messages");
+    }
+
+    long usedBytes() {
+        return readBytes + writtenBytes;
+    }
+
+    /// Ends the call, and throws a fatal failure again.
+    ///
+    /// @return the error that is the call's result; null for none
+    @Nullable EntityException close() {
+        isClosed = true;
+        throwIfFatal();
+        return misuse;
+    }
+
+    private void throwIfFatal() {
+        if (fatal instanceof Error error) {
+            throw error;
+        }
+        if (fatal instanceof RuntimeException exception) {
+            throw exception;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.fetch.RowWorkspace;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.transaction.SlotBytes;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/// The entities of one run of a transaction. Only the rows that handlers touch are fetched and
+/// committed.
+final class EntityCopy implements EntityHost.Copy {
+    private final Handlers handlers;
+    private final SlotAccess access;
+    private final RowWorkspace rows;
+    private final EntityWrites writes;
+
+    EntityCopy(Handlers handlers, SlotAccess access) {
+        this.handlers = handlers;
+        this.access = access;
+        RowWorkspace copy = new RowWorkspace(access, null);
+        rows = copy;
+        writes =
+                new EntityWrites(
+                        handlers,
+                        copy.keys(),
+                        Handlers.Place.COPY,
+                        (name, _) -> copy.newStamps(name.slot(), 1));
+    }
+
+    @Override
+    public EntityResult execute(EntityRequest.Call call, IntConsumer written) {
+        Keyspace keys = rows.keys();
+        EntityName name = EntityName.of(call.type(), call.key());
+        // locks the slot, so that the time lies after all earlier writes of the entity
+        var _ = keys.entities().head(name);
+        long micros = access.nextMicros();
+        if (!handlers.of(call).isWrite()) {
+            return handlers.execute(
+                    call,
+                    handlers.open(call, keys.entities().source(), keys.rows(), micros),
+                    Handlers.Place.COPY);
+        }
+        EntityResult result = writes.apply(call, micros);
+        rows.wrote(name.slot());
+        written.accept(keys.entities().head(name).version());
+        return result;
+    }
+
+    @Override
+    public void savepoint() {
+        rows.savepoint();
+    }
+
+    @Override
+    public void rollBack() {
+        rows.rollBack();
+    }
+
+    @Override
+    public List<SlotBytes> writes() {
+        return rows.writes();
+    }
+}

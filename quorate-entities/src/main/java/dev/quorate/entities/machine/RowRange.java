@@ -1,0 +1,102 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.Range;
+import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A range of encoded keys.
+///
+/// @param lower inclusive
+/// @param upper exclusive; null for the end of the collection
+record RowRange<K, V>(
+        ReadHandle handle,
+        EntityType.Elements formats,
+        Bytes lower,
+        @Nullable Bytes upper,
+        boolean isDescending,
+        int count)
+        implements Range<K, V> {
+    static <K, V> RowRange<K, V> all(ReadHandle handle, EntityType.Elements formats) {
+        return new RowRange<>(
+                handle, formats, Bytes.EMPTY, null, /* isDescending= */ false, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Range<K, V> from(K key) {
+        return above(encode(key));
+    }
+
+    @Override
+    public Range<K, V> after(K key) {
+        return above(RowOrder.after(encode(key)));
+    }
+
+    @Override
+    public Range<K, V> through(K key) {
+        return below(RowOrder.after(encode(key)));
+    }
+
+    @Override
+    public Range<K, V> before(K key) {
+        return below(encode(key));
+    }
+
+    private Bytes encode(K key) {
+        return handle.guard.use(() -> formats.keys().encode(key));
+    }
+
+    private Range<K, V> above(Bytes bound) {
+        return Bytes.compareUnsigned(bound, lower) <= 0
+                ? this
+                : new RowRange<>(handle, formats, bound, upper, isDescending, count);
+    }
+
+    private Range<K, V> below(Bytes bound) {
+        return upper != null && Bytes.compareUnsigned(bound, upper) >= 0
+                ? this
+                : new RowRange<>(handle, formats, lower, bound, isDescending, count);
+    }
+
+    @Override
+    public Range<K, V> descending() {
+        return new RowRange<>(handle, formats, lower, upper, /* isDescending= */ true, count);
+    }
+
+    @Override
+    public RowRange<K, V> limit(int max) {
+        if (max < 0) {
+            throw new IllegalArgumentException("a limit must not be negative: " + max);
+        }
+        return new RowRange<>(handle, formats, lower, upper, isDescending, Math.min(count, max));
+    }
+
+    @Override
+    public List<Map.Entry<K, V>> entries() {
+        return list(row ->
+                Map.entry(
+                        formats.keys().<K>decode(row.getKey()),
+                        formats.values().<V>decode(row.getValue())));
+    }
+
+    @Override
+    public List<K> keys() {
+        return list(row -> formats.keys().<K>decode(row.getKey()));
+    }
+
+    @Override
+    public List<V> values() {
+        return list(row -> formats.values().<V>decode(row.getValue()));
+    }
+
+    private <T> List<T> list(Function<Map.Entry<Bytes, Bytes>, T> decoder) {
+        return handle.guard.use(() -> {
+            List<Map.Entry<Bytes, Bytes>> found = handle.scan(this);
+            return handle.guard.load(() -> found.stream().map(decoder).toList());
+        });
+    }
+}

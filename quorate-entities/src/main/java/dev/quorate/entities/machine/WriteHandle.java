@@ -1,0 +1,182 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityException.Kind;
+import dev.quorate.entity.EntityHandle;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.LogTime;
+import dev.quorate.entity.Sorted;
+import dev.quorate.entity.StoredType;
+import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.kv.keyspace.EntityHead.Part;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.EntityRows;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.types.Bytes;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The handle of a write or a timer. Elements go to the rows at once, under the caller's savepoint;
+/// the caller stores the [#head] if the handler succeeds.
+final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
+    private final EntityRows target;
+    private final LongSupplier stamps;
+
+    /// The stamps of collections whose last element this call has removed.
+    private final Map<String, Long> emptied = new HashMap<>();
+
+    private int version;
+    private int newCollections;
+
+    /// @param stamps gives the stamp of each new collection
+    WriteHandle(
+            EntityType type,
+            EntityName name,
+            EntityHead head,
+            Keyspace keys,
+            LongSupplier stamps,
+            long micros) {
+        super(type, name, head, keys.entities().source(), keys.rows(), micros);
+        this.stamps = stamps;
+        target = keys.entities();
+        version = head.version();
+    }
+
+    /// The entity with the changes so far.
+    EntityHead head() {
+        return new EntityHead(timerMicros, version, List.copyOf(parts.values()), value);
+    }
+
+    int newCollections() {
+        return newCollections;
+    }
+
+    /// Older programs must not use the entity from now on.
+    void needs(int newer) {
+        version = Math.max(version, newer);
+    }
+
+    private Bytes encode(StoredType format, Object next) {
+        Bytes encoded = format.encodeVerified(next);
+        needs(format.codec().versionOf(next));
+        return encoded;
+    }
+
+    @Override
+    public Object set(Object next) {
+        guard.run(() -> {
+            Bytes encoded = encode(type.value(), next);
+            guard.write(encoded.length());
+            value = encoded;
+        });
+        return next;
+    }
+
+    @Override
+    public <K, V> void put(Sorted<K, V> collection, K key, V next) {
+        guard.run(() -> {
+            EntityType.Elements formats = formatsOf(collection);
+            var _ =
+                    replace(
+                            collection.name(),
+                            formats.keys().encodeVerified(key),
+                            encode(formats.values(), next));
+        });
+    }
+
+    @Override
+    public <K> boolean remove(Sorted<K, ?> collection, K key) {
+        return guard.use(
+                () -> replace(collection.name(), formatsOf(collection).keys().encode(key), null));
+    }
+
+    /// @param next null to remove the element
+    /// @return whether it existed
+    private boolean replace(String collection, Bytes key, @Nullable Bytes next) {
+        Part known = parts.get(collection);
+        Bytes old = element(known, key);
+        if (old == null && next == null) {
+            return false;
+        }
+        guard.write(Math.max(key.length(), bytesOf(key, next)));
+        Part part = known == null ? begin(collection) : known;
+        target.putElement(row(part, key), next);
+        long size = part.size() + (next == null ? 0 : 1) - (old == null ? 0 : 1);
+        if (size == 0) {
+            parts.remove(collection);
+            emptied.put(collection, part.stamp());
+        } else {
+            parts.put(
+                    collection,
+                    new Part(
+                            collection,
+                            part.stamp(),
+                            size,
+                            part.bytes() + bytesOf(key, next) - bytesOf(key, old)));
+        }
+        return old != null;
+    }
+
+    private static long bytesOf(Bytes key, @Nullable Bytes element) {
+        return element == null ? 0 : (long) key.length() + element.length();
+    }
+
+    private Part begin(String collection) {
+        Long unused = emptied.remove(collection);
+        if (unused != null) {
+            return new Part(collection, unused, 0, 0);
+        }
+        if (newCollections == EntityLimits.NEW_COLLECTIONS) {
+            throw guard.tooMuch(
+                    "begins more than " + EntityLimits.NEW_COLLECTIONS + " collections");
+        }
+        newCollections++;
+        return new Part(collection, guard.load(stamps::getAsLong), 0, 0);
+    }
+
+    @Override
+    public void clear(Sorted<?, ?> collection) {
+        guard.run(() -> drop(formatsOf(collection).declared().name()));
+    }
+
+    private void drop(String collection) {
+        guard.write(0);
+        Part part = parts.remove(collection);
+        if (part != null) {
+            target.removeLater(vshard(), part.stamp());
+        }
+    }
+
+    @Override
+    public void wakeAt(Instant time) {
+        guard.run(() -> {
+            if (type.timer() == null) {
+                throw new EntityException(
+                        Kind.UNKNOWN_MESSAGE,
+                        type + " has no handler for its timer: add it with onTimer");
+            }
+            // never in the same entry, so that a timer which sets itself again lets others run
+            timerMicros = Math.max(micros + 1, LogTime.micros(time));
+        });
+    }
+
+    @Override
+    public void cancelTimer() {
+        guard.run(() -> timerMicros = Cell.NEVER);
+    }
+
+    @Override
+    public void delete() {
+        guard.run(() -> {
+            List.copyOf(parts.keySet()).forEach(this::drop);
+            value = null;
+            timerMicros = Cell.NEVER;
+        });
+    }
+}

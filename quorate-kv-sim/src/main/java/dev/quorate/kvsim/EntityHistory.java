@@ -1,0 +1,135 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.kvsim.ScriptedEntity.Run;
+import dev.quorate.kvsim.ScriptedEntity.Seen;
+import dev.quorate.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/// What clients have seen of one entity. The times of its writes give their order, in which an
+/// [EntityModel] must give the same replies.
+final class EntityHistory {
+    private final SimCluster cluster;
+    private final String key;
+    private final TreeMap<Long, Executed> writes = new TreeMap<>();
+    private final List<Executed> refusals = new ArrayList<>();
+    private final List<Observed> reads = new ArrayList<>();
+    private final Map<Long, Long> firings = new HashMap<>();
+
+    /// @param isAlone whether it was no part of a transaction, which commits after its time
+    private record Executed(Run run, Seen seen, boolean isAlone) {}
+
+    private record Observed(Seen seen, long acknowledgedMicros) {}
+
+    EntityHistory(SimCluster cluster, String key) {
+        this.cluster = cluster;
+        this.key = key;
+    }
+
+    private void require(boolean holds, Supplier<String> otherwise) {
+        if (!holds) {
+            throw cluster.unsafe("entity " + key + ": " + otherwise.get());
+        }
+    }
+
+    void written(Run run, Seen seen, boolean isAlone) {
+        require(
+                writes.put(seen.micros(), new Executed(run, seen, isAlone)) == null,
+                () -> "two writes have the time " + seen.micros());
+    }
+
+    void refused(Run run, Seen seen) {
+        refusals.add(new Executed(run, seen, /* isAlone= */ true));
+    }
+
+    long lastWriteMicros() {
+        return writes.isEmpty() ? 0 : writes.lastKey();
+    }
+
+    /// @param acknowledgedMicros [#lastWriteMicros] when the read began
+    void read(Seen seen, long acknowledgedMicros) {
+        require(seen.micros() >= acknowledgedMicros, () -> "a read misses an acknowledged write");
+        reads.add(new Observed(seen, acknowledgedMicros));
+    }
+
+    /// A replica fires a timer. Replicas and replays must agree on the entry.
+    void fired(long dueMicros, long micros) {
+        firings.merge(dueMicros, micros, (first, next) -> first.equals(next) ? first : 0);
+    }
+
+    /// The model after the writes up to a time.
+    EntityModel until(long micros) {
+        EntityModel model = new EntityModel();
+        writes.headMap(micros, true)
+                .forEach((time, write) ->
+                        requireEqual(write, model.apply(write.run().steps(), time)));
+        return model;
+    }
+
+    private void requireEqual(Executed write, Seen expected) {
+        require(expected.equals(write.seen()), () -> write + ", but the model gives " + expected);
+    }
+
+    /// A read may precede a timer that is due.
+    private boolean fits(Seen seen, long writtenMicros) {
+        EntityModel model = until(writtenMicros);
+        return seen.state().equals(model.state())
+                || seen.state().equals(model.at(seen.micros()).state());
+    }
+
+    /// Checks all replies, and the state after all timers.
+    void check(Seen last) {
+        String expected = until(Long.MAX_VALUE).at(Long.MAX_VALUE).state();
+        require(
+                expected.equals(last.state()),
+                () -> "it ends as " + last + " instead of " + expected);
+        refusals.forEach(one ->
+                requireEqual(
+                        one,
+                        until(one.seen().micros()).apply(one.run().steps(), one.seen().micros())));
+        reads.forEach(
+                read -> checkMoment(read.seen(), read.seen().micros(), read.acknowledgedMicros()));
+        firings.forEach((due, micros) ->
+                require(
+                        micros >= due,
+                        () -> "the timer for " + due + " has fired twice, or early"));
+    }
+
+    /// The events that a watch from the start gets: the reply of each write, and `timer`.
+    List<Object> events() {
+        List<Object> events = new ArrayList<>();
+        EntityModel model = new EntityModel();
+        LongConsumer timer =
+                micros -> {
+                    int before = model.timerEvents;
+                    if (model.at(micros).timerEvents > before) {
+                        events.add("timer");
+                    }
+                };
+        writes.forEach((time, write) -> {
+            timer.accept(time);
+            events.add(model.apply(write.run().steps(), time));
+        });
+        timer.accept(Long.MAX_VALUE);
+        return events;
+    }
+
+    /// Checks a read or a restore of a moment. It may lack only transactions that were not
+    /// acknowledged.
+    void checkMoment(Seen seen, long micros, long acknowledgedMicros) {
+        for (Executed write : writes.headMap(micros, true).descendingMap().values()) {
+            if (fits(seen, write.seen().micros())) {
+                return;
+            }
+            require(
+                    !write.isAlone() && write.seen().micros() > acknowledgedMicros,
+                    () -> "at " + micros + " it is " + seen + ", but there was " + write);
+        }
+        require(fits(seen, 0), () -> "at " + micros + " it is " + seen);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+
+/// The scenarios that compare entities with a model, under faults and moves.
+public enum EntityScenario implements CountingScenario {
+    /// Writes, transactions, snapshots, timers and a watch.
+    ENTITIES,
+
+    /// At the end all entities are deleted, and the archive is restored to a point in time.
+    ENTITIES_RESTORE,
+
+    /// Nodes are upgraded to a newer program, and rolled back.
+    ENTITIES_ROLLOUT;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        EntityClients clients = new EntityClients(cluster);
+        Entities after = Entities.of(clients.type, EvolvingEntity.NEW);
+        SimEntities program =
+                new SimEntities(
+                        cluster,
+                        this == ENTITIES_ROLLOUT
+                                ? Entities.of(clients.type, EvolvingEntity.OLD)
+                                : after,
+                        after);
+        try {
+            program.start(StoreScenario.STORE_CALM.config(program.random), 1);
+            program.run(_ -> clients.watch(program));
+            switch (this) {
+                case ENTITIES -> {
+                    program.load(client -> clients.next(program, client, /* usesKeys= */ true));
+                    cluster.storm(1);
+                    check(program, clients);
+                }
+                case ENTITIES_RESTORE -> restore(program, clients);
+                case ENTITIES_ROLLOUT -> rollOut(program, clients);
+            }
+            return program.counts;
+        } finally {
+            program.close();
+        }
+    }
+
+    private static void check(SimEntities program, EntityClients clients) {
+        program.settle();
+        // only the results of idempotency keys remain; some replicas may have an earlier lower
+        // bound
+        long laterMicros =
+                program.cluster.simulation().trueTimeMicros() + TimeUnit.HOURS.toMicros(1);
+        awaitMachines(
+                program, "all timers and sweeps", machine -> machine.tickAtMicros() > laterMicros);
+        program.settle();
+        clients.check(program);
+    }
+
+    private static void awaitMachines(
+            SimEntities program, String what, Predicate<StoredMachine> isDone) {
+        ClusterRest rest = new ClusterRest(program);
+        program.cluster.await(
+                what,
+                ClusterRest.LIMIT,
+                () ->
+                        rest.view().routing().groups().stream()
+                                .map(GroupInfo::id)
+                                .filter(group ->
+                                        !group.equals(GroupId.METADATA)
+                                                && rest.machines(group).stream().noneMatch(isDone))
+                                .map(group -> group + " is not done")
+                                .findFirst()
+                                .orElseGet(rest::unfinished));
+    }
+
+    private static void rollOut(SimEntities program, EntityClients clients) {
+        EvolvingEntity evolving = new EvolvingEntity();
+        program.load(client -> {
+            if (program.random.nextBoolean()) {
+                evolving.next(client);
+            } else {
+                clients.next(program, client, /* usesKeys= */ true);
+            }
+        });
+        program.rollOut();
+        check(program, clients);
+        program.run(evolving::check);
+    }
+
+    private static void restore(SimEntities program, EntityClients clients) {
+        Moments archive = new Moments(program);
+        archive.resume();
+        program.load(client -> clients.next(program, client, /* usesKeys= */ false));
+        program.cluster.storm(1.5);
+        program.stop();
+        program.cluster.simulation().heal();
+        archive.resume();
+        program.awaitClients();
+        archive.finish();
+        check(program, clients);
+        program.run(clients::deleteAll);
+        awaitMachines(
+                program,
+                "the space of deleted entities",
+                machine -> StoredRows.of(machine).userRows() == 0);
+        SimArchive.Backup moment = archive.any(program.random);
+        SimArchive.restore(program, moment);
+        program.settle();
+        program.run(client -> clients.checkRestored(client, moment.stampMicros()));
+        program.count("restores");
+    }
+
+    /// Keeps each backup with the changes after it.
+    private static final class Moments extends SimArchive {
+        private final List<Stretch> stretches = new ArrayList<>();
+
+        private record Stretch(SimArchive.Backup base, List<ChangeSource.Round> rounds) {}
+
+        Moments(SimEntities program) {
+            super(program, /* isCalm= */ false);
+        }
+
+        @Override
+        void backedUp(SimArchive.Backup taken) {
+            stretches.add(new Stretch(taken, new ArrayList<>()));
+        }
+
+        @Override
+        void replay(SimArchive.Backup from, ChangeSource.Round round) {
+            stretches.getLast().rounds().add(round);
+        }
+
+        /// The pieces that restore a random moment.
+        SimArchive.Backup any(Prng random) {
+            Stretch one =
+                    random.pick(
+                            stretches.stream()
+                                    .filter(stretch ->
+                                            !stretch.rounds().isEmpty()
+                                                    && stretch.rounds().getLast().untilMicros()
+                                                            > stretch.base().stampMicros())
+                                    .toList());
+            long micros =
+                    one.base().stampMicros()
+                            + random.nextLong(
+                                    one.rounds().getLast().untilMicros()
+                                            - one.base().stampMicros());
+            List<List<Bytes>> pieces = new ArrayList<>();
+            one.base().pieces().forEach(own -> pieces.add(new ArrayList<>(own)));
+            one.rounds().stream()
+                    .flatMap(round -> round.changes().stream())
+                    .filter(change -> change.micros() <= micros)
+                    .gather(Gatherers.windowFixed(20))
+                    .forEach(some -> {
+                        Map<VShardId, BytesWriter> rows = new TreeMap<>();
+                        some.forEach(change ->
+                                change.writeRow(
+                                        rows.computeIfAbsent(
+                                                change.vshard(), _ -> new BytesWriter())));
+                        rows.forEach(
+                                (vshard, piece) -> pieces.get(vshard.value()).add(piece.finish()));
+                    });
+            return new SimArchive.Backup(pieces, micros, one.base().manifest());
+        }
+    }
+}

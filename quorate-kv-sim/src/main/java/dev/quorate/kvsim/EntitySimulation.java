@@ -1,0 +1,166 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Message;
+import dev.quorate.message.Read;
+import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.Transaction;
+import dev.quorate.sim.ApplicationScenario;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.Violation;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs an application's entities on simulated clusters: with crashes, partitions, full disks,
+/// snapshots and moves of vShards, in simulated time. For unit tests.
+///
+/// ```java
+/// EntitySimulation.of(Entities.of(BOOK), LedgerModel::new).seeds(1, 50).run();
+/// ```
+///
+/// The seed decides everything: a failure names it, and the system property `quorate.seed` runs it
+/// alone. All replicas must get equal results and rows, which finds handlers that use a clock or
+/// random numbers.
+public final class EntitySimulation {
+    private static final String SEED = "quorate.seed";
+
+    private final Entities before;
+    private final Entities after;
+    private final Supplier<? extends Model> model;
+    private final long firstSeed;
+    private final int seeds;
+
+    private EntitySimulation(
+            Entities before,
+            Entities after,
+            Supplier<? extends Model> model,
+            long firstSeed,
+            int seeds) {
+        this.before = before;
+        this.after = after;
+        this.model = model;
+        this.firstSeed = firstSeed;
+        this.seeds = seeds;
+    }
+
+    /// What the clients do, and what must hold. Each run has its own. Any exception that leaves a
+    /// method fails the test.
+    public interface Model {
+        /// Runs one operation. Several are in progress at a time, but another one runs only while
+        /// this one waits in a method of its client, so the model needs no locks.
+        void next(Client client);
+
+        /// Checks the end of the run, when all operations have returned.
+        void check(Client client);
+    }
+
+    /// Access to the cluster. Each call takes effect exactly once, whatever fails meanwhile, and
+    /// throws only what handlers and bodies cause.
+    public interface Client {
+        /// Random numbers that follow from the seed.
+        RandomGenerator random();
+
+        /// Whether the operation must use the types of the new program of a [#rollout]. Always true
+        /// without one.
+        boolean isUpgraded();
+
+        /// Sends a message. In a rollout, a message that old nodes hold back ends its operation
+        /// instead.
+        <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message);
+
+        /// Runs a transaction, whose body may run several times and must not change the model.
+        <R extends @Nullable Object> R transact(List<String> keys, Function<Transaction, R> body);
+
+        /// Reads a snapshot, with such a body.
+        <R extends @Nullable Object> R snapshot(Function<ClusterSnapshot, R> body);
+
+        /// Reads all entities of a type at one moment.
+        <R> SortedMap<String, R> askEach(Entity<?> type, Read<R> message);
+    }
+
+    /// Simulates these entities with the operations of a model.
+    public static EntitySimulation of(Entities entities, Supplier<? extends Model> model) {
+        return rollout(entities, entities, model);
+    }
+
+    /// Rehearses a rolling upgrade between two versions of a program, under faults: some nodes are
+    /// upgraded and rolled back, and then all are upgraded. [Model#check] runs with the new
+    /// program.
+    public static EntitySimulation rollout(
+            Entities before, Entities after, Supplier<? extends Model> model) {
+        return new EntitySimulation(before, after, model, 1, 20);
+    }
+
+    /// Chooses the seeds; 1 to 20 unless this is called.
+    public EntitySimulation seeds(long first, int count) {
+        return new EntitySimulation(before, after, model, first, count);
+    }
+
+    /// Runs all seeds.
+    ///
+    /// @throws AssertionError at the first failure; the message names the seed
+    public void run() {
+        String only = System.getProperty(SEED);
+        (only == null
+                        ? LongStream.range(firstSeed, firstSeed + seeds)
+                        : LongStream.of(Long.decode(only)))
+                .forEach(this::run);
+    }
+
+    private void run(long seed) {
+        ApplicationScenario scenario =
+                new ApplicationScenario() {
+                    @Override
+                    public String label() {
+                        return "application";
+                    }
+
+                    @Override
+                    public void play(SimCluster cluster) {
+                        EntitySimulation.this.play(cluster);
+                    }
+                };
+        try {
+            scenario.run(seed);
+        } catch (Violation failure) {
+            Throwable cause = failure.getCause();
+            String finding =
+                    cause == null
+                            ? String.valueOf(failure.getMessage()).lines().findFirst().orElse("")
+                            : cause.toString();
+            throw new AssertionError(
+                    "seed 0x%x (-D%s=0x%x runs it alone): %s".formatted(seed, SEED, seed, finding),
+                    cause == null ? failure : cause);
+        }
+    }
+
+    private void play(SimCluster cluster) {
+        SimEntities program = new SimEntities(cluster, before, after);
+        try {
+            Model own = model.get();
+            program.compareAfterEachBatch();
+            program.start(
+                    StoreScenario.STORE_CALM
+                            .config(program.random)
+                            .withRoomForServices()
+                            .withLargeSegments(),
+                    3);
+            program.load(own::next);
+            if (program.hasOldNodes()) {
+                program.rollOut();
+            } else {
+                cluster.storm(1);
+            }
+            program.settle();
+            program.run(own::check);
+        } finally {
+            program.close();
+        }
+    }
+}

@@ -1,0 +1,430 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateScan;
+import dev.quorate.api.Viewable;
+import dev.quorate.entities.Entities;
+import dev.quorate.entities.machine.EntityMachine;
+import dev.quorate.entities.machine.FrozenEntities;
+import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.gather.QueryLimits;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.TopologyChange;
+import dev.quorate.node.EntityClient;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.TransactionClient;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.sim.SimScheduler;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.sim.Violation;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Entities on a simulated cluster, with the production clients on each node. Callers are threads
+/// outside of the nodes, which run one at a time and outlive crashes.
+final class SimEntities extends SimProgram {
+    private static final long RETRY_NANOS = 30_000_000;
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private final HostedEntities before;
+    private final HostedEntities after;
+    private final Set<NodeId> upgraded = new TreeSet<>();
+    private final StoreMachine.Sizes sizes;
+    private final TreeMap<NodeId, Running> ready = new TreeMap<>();
+    private final Set<VShardId> used = new TreeSet<>(List.of(new VShardId(0)));
+    private final SimScheduler callers;
+
+    /// By group and log index, the digest of the first replica that was there; null to compare only
+    /// at the end.
+    private @Nullable Map<List<Long>, Long> digests;
+
+    private int busy;
+    private long starts;
+    private String lastFailure = "none";
+
+    /// The client side of a process.
+    ///
+    /// @param calls complete with false if it crashes
+    record Running(
+            StoreProcess process,
+            boolean isUpgraded,
+            ServiceUpgrade gate,
+            EntityClient entities,
+            TransactionClient transactions,
+            List<CompletableFuture<Boolean>> calls) {}
+
+    private final class Replica extends StoreMachine implements Viewable<FrozenEntities> {
+        private final GroupId group;
+        private HostedEntities program;
+
+        Replica(
+                GroupId group,
+                StoreMachine.Sizes limits,
+                SimEngine engine,
+                HostedEntities program) {
+            super(group, limits, StoreMachine.Observer.NONE, engine, program::machine);
+            this.group = group;
+            this.program = program;
+        }
+
+        @Override
+        StoreMachine on(SimEngine found) {
+            return new Replica(group, sizes, found, program);
+        }
+
+        @Override
+        public void openedOn(NodeId node) {
+            if (!program.equals(programOf(node))) {
+                program = programOf(node);
+                run(program::machine);
+            }
+        }
+
+        @Override
+        public List<Bytes> apply(List<StateMachine.Command> commands) {
+            List<Bytes> results = super.apply(commands);
+            if (digests != null) {
+                compare(commands.getLast(), digests);
+            }
+            return results;
+        }
+
+        private void compare(StateMachine.Command last, Map<List<Long>, Long> known) {
+            long digest;
+            try (StateScan scan = scan()) {
+                digest = scan.next(Integer.MAX_VALUE).rows().hashCode();
+            }
+            if (known.computeIfAbsent(List.of(group.value(), last.index()), _ -> digest)
+                    != digest) {
+                String when =
+                        EntityRequest.isOne(last.command())
+                                        && EntityRequest.decode(last.command())
+                                                instanceof EntityRequest.Call call
+                                ? " after the message %s to entity %s %s"
+                                        .formatted(call.message(), call.type(), call.key())
+                                : "";
+                cluster.after(
+                        0,
+                        () -> {
+                            throw difference(group, when);
+                        });
+            }
+        }
+
+        @Override
+        public FrozenEntities view() {
+            return ((EntityMachine) machine()).view();
+        }
+    }
+
+    /// @param before the program until a [#rollOut]
+    SimEntities(SimCluster cluster, Entities before, Entities after) {
+        super(cluster);
+        this.after = after.inMemory();
+        this.before = before.equals(after) ? this.after : before.inMemory();
+        sizes =
+                new StoreMachine.Sizes(
+                        random.pick(List.of(1_000, 12_000)), random.pick(List.of(2, 8, 100)));
+        callers =
+                new SimScheduler(cluster, new NodeId(1), () -> {}) {
+                    @Override
+                    public void after(long delayNanos, Runnable action) {
+                        cluster.after(delayNanos, action);
+                    }
+                };
+    }
+
+    /// Also finds differences that a later write would hide. The row caches are then always written
+    /// out.
+    void compareAfterEachBatch() {
+        digests = new HashMap<>();
+    }
+
+    private Violation difference(GroupId group, String when) {
+        return cluster.unsafe(
+                "the replicas of "
+                        + group
+                        + " differ"
+                        + when
+                        + ": a handler is not deterministic, or two programs store different values"
+                        + " for it; see @Since");
+    }
+
+    /// Creates and starts the nodes.
+    void start(SimConfig config, int seconds) {
+        Faults faults =
+                random.pick(
+                        List.of(
+                                Faults.NONE,
+                                Faults.fullDisks(random).withLossesMax(0),
+                                StoreScenario.drawFaults(random),
+                                StoreScenario.drawFaults(random)));
+        cluster.create(this, config, faults, seconds, ClusterVersion.LATEST);
+        awaitNodes();
+    }
+
+    private void awaitNodes() {
+        cluster.simulation().heal();
+        cluster.await(
+                "all nodes to be ready",
+                LIMIT,
+                () ->
+                        ready.size() == cluster.config().nodes()
+                                ? ""
+                                : "only " + ready.keySet() + " are");
+    }
+
+    /// Starts clients and moves, until [#stop].
+    void load(Consumer<EntitySimulation.Client> next) {
+        repeat(Duration.ofMillis(random.pick(List.of(80, 300))), new MoveOperator(this)::act);
+        repeat(
+                Duration.ofMillis(random.pick(List.of(20, 60))),
+                () -> {
+                    if (busy < 8 && !ready.isEmpty()) {
+                        spawn(next);
+                    }
+                });
+    }
+
+    private void spawn(Consumer<EntitySimulation.Client> operation) {
+        Running any = random.pick(List.copyOf(ready.values()));
+        busy++;
+        callers.spawn(() -> {
+            try {
+                operation.accept(new SimEntityClient(this, any));
+            } catch (SimEntityClient.NotActive _) {
+                count("messages before their rollout");
+            } finally {
+                busy--;
+            }
+        });
+    }
+
+    /// Runs one client to its end.
+    void run(Consumer<EntitySimulation.Client> operation) {
+        spawn(operation);
+        awaitClients();
+    }
+
+    void awaitClients() {
+        cluster.await(
+                "the clients",
+                LIMIT,
+                () -> busy == 0 ? "" : busy + " wait; the last failure: " + lastFailure);
+    }
+
+    /// Upgrades some nodes, rolls them back, and upgrades all, with faults between the restarts.
+    void rollOut() {
+        List<NodeId> all = new ArrayList<>(nodes());
+        Collections.shuffle(all, random);
+        List<NodeId> canaries = all.subList(0, 1 + random.nextInt(all.size() - 1));
+        canaries.forEach(node -> restart(node, () -> upgraded.add(node)));
+        canaries.forEach(node -> restart(node, () -> upgraded.remove(node)));
+        all.forEach(node -> restart(node, () -> upgraded.add(node)));
+        cluster.storm(0.5);
+    }
+
+    private void restart(NodeId node, Runnable install) {
+        cluster.simulation().crash(node);
+        install.run();
+        cluster.simulation().restart(node);
+        cluster.storm(0.15);
+        awaitNodes();
+    }
+
+    /// Ends faults and load, and checks that the replicas of each group have equal rows.
+    void settle() {
+        stop();
+        awaitNodes();
+        awaitClients();
+        ClusterRest rest = new ClusterRest(this);
+        cluster.await(
+                "the cluster to come to rest",
+                LIMIT,
+                () -> rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished());
+        for (GroupInfo group : rest.view().routing().groups()) {
+            if (rest.machines(group.id()).stream().map(StoredMachine::stateHash).distinct().count()
+                    > 1) {
+                throw difference(group.id(), "");
+            }
+        }
+    }
+
+    /// Runs a blocking operation on any node, and again until it has a result. Only for callers.
+    <R extends @Nullable Object> R call(boolean needsUpgraded, Function<Running, R> operation) {
+        while (true) {
+            List<Running> able =
+                    ready.values().stream()
+                            .filter(one -> one.isUpgraded() || !needsUpgraded)
+                            .toList();
+            List<Supplier<R>> ending = new ArrayList<>();
+            if (!able.isEmpty()
+                    && attempt(random.pick(able), operation, ending::add)
+                    && !ending.isEmpty()) {
+                return ending.getFirst().get();
+            }
+            callers.sleep(RETRY_NANOS);
+        }
+    }
+
+    private <R extends @Nullable Object> boolean attempt(
+            Running node, Function<Running, R> operation, Consumer<Supplier<R>> ending) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        node.calls().add(ended);
+        node.process()
+                .after(
+                        0,
+                        () ->
+                                node.process()
+                                        .spawn(() -> {
+                                            try {
+                                                R result = operation.apply(node);
+                                                ending.accept(() -> result);
+                                            } catch (RuntimeException failure) {
+                                                lastFailure = failure.toString();
+                                                if (!isTransient(failure)) {
+                                                    ending.accept(() -> {
+                                                        throw failure;
+                                                    });
+                                                }
+                                            }
+                                            ended.complete(true);
+                                            node.calls().removeIf(CompletableFuture::isDone);
+                                        }));
+        return callers.join(ended);
+    }
+
+    private static boolean isTransient(RuntimeException failure) {
+        return failure instanceof UnknownException
+                || (failure instanceof RejectedException rejected
+                        && rejected.outcome().retry() != Outcome.Retry.NEVER);
+    }
+
+    /// Lets the vShard of a key move.
+    void use(String key) {
+        used.add(KeySlot.vshardOf(Bytes.utf8(key).toByteArray()));
+    }
+
+    @Override
+    List<VShardId> vshards() {
+        return List.copyOf(used);
+    }
+
+    private HostedEntities programOf(NodeId node) {
+        return upgraded.contains(node) ? after : before;
+    }
+
+    /// Whether some node still runs the old program.
+    boolean hasOldNodes() {
+        return !before.equals(after) && upgraded.size() < cluster.config().nodes();
+    }
+
+    /// The type in the old program; null if it has none.
+    @Nullable EntityType oldType(String name) {
+        return before.types().get(name);
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        HostedEntities program = programOf(process.id);
+        ServiceUpgrade gate = process.node.startServices(++starts, program);
+        TransactionClient transactions = process.node.newTransactionClient(program);
+        program.functions()
+                .forEach(
+                        process.startQueries(QueryLimits.of(64, 64 << 20, 64 << 20), transactions)
+                                        .host
+                                ::register);
+        Running running =
+                new Running(
+                        process,
+                        program.equals(after),
+                        gate,
+                        process.node.startEntities(program),
+                        transactions,
+                        new ArrayList<>());
+        long bootEpoch = starts;
+        process.after(RETRY_NANOS, () -> register(running, bootEpoch));
+    }
+
+    /// Registers a start after its announcement, as a real node does.
+    private void register(Running running, long bootEpoch) {
+        StoreProcess process = running.process();
+        NodeInfo known = process.node.metadata().topology().node(process.id);
+        if (known != null
+                && process.node.version() == ClusterVersion.LATEST
+                && running.gate().isAnnounced()) {
+            if (known.incarnation() == bootEpoch) {
+                ready.put(process.id, running);
+                return;
+            }
+            cluster.propose(
+                    process.id, new TopologyChange.Rejoin(known.withIncarnation(bootEpoch)));
+        }
+        process.after(RETRY_NANOS, () -> register(running, bootEpoch));
+    }
+
+    @Override
+    public void crashed(NodeId node) {
+        Optional.ofNullable(ready.remove(node))
+                .ifPresent(one -> one.calls().forEach(call -> call.complete(false)));
+        super.crashed(node);
+    }
+
+    @Override
+    void close() {
+        super.close();
+        callers.crash();
+    }
+
+    @Override
+    int inFlight() {
+        return busy + operations;
+    }
+
+    @Override
+    void receive() {
+        // callers resume themselves
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return new Replica(group, sizes, new SimEngine(), before);
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return StoredRows.of(snapshot).hash();
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return after.versionOf(command);
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quorate.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Write;
+import dev.quorate.service.Since;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class EntitySimulationTest {
+    record Hit() implements Write<Long> {}
+
+    record Count(long hits) {}
+
+    record Stamped(long hits, @Since(2) long last) {}
+
+    private static final Entity<Count> OLD =
+            Entity.of("hits", new Count(0))
+                    .onWrite(
+                            Hit.class, (one, _) -> one.set(new Count(one.get().hits() + 1)).hits());
+
+    private record Hits(Entity<?> newer) implements EntitySimulation.Model {
+        @Override
+        public void next(EntitySimulation.Client client) {
+            client.ask(
+                    client.isUpgraded() ? newer : OLD, "k" + client.random().nextInt(3), new Hit());
+        }
+
+        @Override
+        public void check(EntitySimulation.Client client) {
+            assertThat(client.ask(newer, "k0", new Hit())).isPositive();
+        }
+    }
+
+    @Test
+    void fixedSeedsCoverEveryOperation() {
+        assertThat(EntityScenario.ENTITIES.count(1, 6))
+                .containsKeys(
+                        "writes",
+                        "refusals",
+                        "failures",
+                        "transactions",
+                        "snapshots",
+                        "scans",
+                        "repeated writes",
+                        "watched writes",
+                        "watched timers");
+    }
+
+    @Test
+    void aHandlerThatIsNotDeterministicIsFound() {
+        AtomicLong outside = new AtomicLong();
+        Entity<Count> bad =
+                Entity.of("hits", new Count(0))
+                        .onWrite(
+                                Hit.class,
+                                (one, _) -> {
+                                    one.set(new Count(outside.incrementAndGet()));
+                                    return 1L;
+                                });
+        assertThatThrownBy(
+                        EntitySimulation.of(Entities.of(bad), () -> new Hits(bad)).seeds(1, 1)::run)
+                .hasMessageContainingAll("seed 0x1", "differ");
+    }
+
+    @Test
+    void aRehearsalFindsAnOldMessageThatFillsANewField() {
+        Entity<Stamped> bad =
+                Entity.of("hits", new Stamped(0, 0))
+                        .onWrite(
+                                Hit.class,
+                                (one, _) -> one.set(new Stamped(one.get().hits() + 1, 7)).hits());
+        assertThatThrownBy(
+                        EntitySimulation.rollout(
+                                                Entities.of(OLD),
+                                                Entities.of(bad),
+                                                () -> new Hits(bad))
+                                        .seeds(1, 1)
+                                ::run)
+                .hasMessageFindingMatch("differ|needs version 2");
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorate.entity;
+
+import com.fasterxml.jackson.databind.Module;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A type of entities: its value, its collections and its handlers. Immutable.
+///
+/// ```java
+/// record Add(long amount) implements Write<Long> {}
+///
+/// static final Entity<Long> COUNTER = Entity.of("counter", 0L)
+///         .onWrite(Add.class, (counter, add) -> counter.set(counter.get() + add.amount()));
+/// ```
+///
+/// Every replica runs the handlers of writes and timers, so they may use nothing but their
+/// arguments: no clock, no random numbers, no other system. Values are stored as JSON; see
+/// [dev.quorate.node.Json] for the types. Methods throw an [EntityException] for other ones.
+///
+/// @param <S> the value of each entity
+public final class Entity<S> {
+    private final EntityType type;
+
+    Entity(EntityType type) {
+        this.type = type;
+    }
+
+    /// Defines a type whose values have the class of `initial`.
+    ///
+    /// @param name stored with each entity, and never changed
+    /// @param initial the value until one is set; it is not stored, so it must never change either
+    /// @param modules further modules of Jackson, such as Kotlin's
+    @SuppressWarnings("unchecked") // the class of an S
+    public static <S> Entity<S> of(String name, S initial, Module... modules) {
+        return of(name, (Class<S>) EntityFormats.classOf(initial), initial, modules);
+    }
+
+    /// The same with the class of the values, such as a sealed interface.
+    public static <S> Entity<S> of(String name, Class<S> valueType, S initial, Module... modules) {
+        EntityFormats formats =
+                modules.length == 0 ? EntityFormats.STANDARD : new EntityFormats(List.of(modules));
+        StoredType value = formats.strict(valueType, "the value of entity " + name);
+        Bytes encoded = value.encodeVerified(initial);
+        return new Entity<>(
+                new EntityType(
+                        EntityType.requireName(name),
+                        formats,
+                        value,
+                        () -> value.decode(encoded),
+                        Map.of(),
+                        Map.of(),
+                        null,
+                        value.codec().version(),
+                        null));
+    }
+
+    /// Gives each entity a sorted collection.
+    public Entity<S> with(Sorted<?, ?> collection) {
+        String place =
+                " in collection " + EntityType.requireName(collection.name()) + " of " + this;
+        OrderedKeys keys;
+        try {
+            keys = OrderedKeys.of(collection.keyType());
+        } catch (IllegalArgumentException refused) {
+            throw new EntityException(
+                    EntityException.Kind.UNSTORABLE,
+                    "the keys" + place + ": " + refused.getMessage(),
+                    refused);
+        }
+        return new Entity<>(
+                type.with(
+                        new EntityType.Elements(
+                                collection,
+                                StoredType.of("a key" + place, keys, EntityLimits.KEY_BYTES),
+                                type.formats().strict(collection.valueType(), "a value" + place))));
+    }
+
+    /// Handles a write. If the handler throws, nothing changes; a [dev.quorate.message.Refusal]
+    /// reaches the caller with its reason.
+    @SuppressWarnings("unchecked") // the handle decodes values as S
+    public <R extends @Nullable Object, M extends Write<R>> Entity<S> onWrite(
+            Class<M> message, BiFunction<EntityHandle<S>, M, R> handler) {
+        return on(
+                message,
+                /* isWrite= */ true,
+                (handle, one) -> handler.apply((EntityHandle<S>) handle, message.cast(one)));
+    }
+
+    /// Handles a read, on one replica. If the handler throws [dev.quorate.api.NotYet], the read
+    /// waits, and runs again after changes.
+    @SuppressWarnings("unchecked") // the view decodes values as S
+    public <R extends @Nullable Object, M extends Read<R>> Entity<S> onRead(
+            Class<M> message, BiFunction<EntityView<S>, M, R> handler) {
+        return on(
+                message,
+                /* isWrite= */ false,
+                (view, one) -> handler.apply((EntityView<S>) view, message.cast(one)));
+    }
+
+    private Entity<S> on(
+            Class<?> message,
+            boolean isWrite,
+            BiFunction<EntityView<Object>, Object, @Nullable Object> code) {
+        String what = "the message " + message.getSimpleName() + " of " + this;
+        if (Read.class.isAssignableFrom(message) && Write.class.isAssignableFrom(message)) {
+            throw new IllegalArgumentException(what + " must be either a Read or a Write");
+        }
+        return new Entity<>(
+                type.with(
+                        new EntityType.Handler(
+                                message,
+                                isWrite,
+                                type.formats().strict(message, what),
+                                type.formats()
+                                        .reply(
+                                                message,
+                                                "the reply to " + what,
+                                                isWrite
+                                                        ? EntityLimits.VALUE_BYTES
+                                                        : EntityLimits.READ_REPLY_BYTES),
+                                code)));
+    }
+
+    /// Handles the timer that [EntityHandle#wakeAt] sets. If the handler throws, its changes are
+    /// undone, the timer is dropped, and `health` reports it.
+    @SuppressWarnings("unchecked") // the handle decodes values as S
+    public Entity<S> onTimer(Consumer<EntityHandle<S>> handler) {
+        return new Entity<>(type.withTimer(handle -> handler.accept((EntityHandle<S>) handle)));
+    }
+
+    /// The name of the type.
+    public String name() {
+        return type.name();
+    }
+
+    /// The version of the type in this program; see [dev.quorate.service.Since].
+    public int version() {
+        return type.version();
+    }
+
+    /// The definition.
+    ///
+    /// @hidden
+    public EntityType type() {
+        return type;
+    }
+
+    @Override
+    public String toString() {
+        return type.toString();
+    }
+}

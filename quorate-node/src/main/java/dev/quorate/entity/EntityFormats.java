@@ -1,0 +1,76 @@
+package dev.quorate.entity;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.quorate.message.Message;
+import dev.quorate.node.json.JsonFormats;
+import dev.quorate.service.Codec;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Creates the JSON formats of one entity type. Thread-safe.
+///
+/// @hidden
+public final class EntityFormats {
+    /// Without further modules of Jackson.
+    public static final EntityFormats STANDARD = new EntityFormats(List.of());
+
+    private final JsonFormats json;
+    private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
+
+    EntityFormats(List<Module> modules) {
+        json = new JsonFormats(modules);
+    }
+
+    /// For what a program must understand completely, because it may write it back.
+    StoredType strict(Class<?> type, String what) {
+        if (type.getTypeParameters().length > 0) {
+            throw new EntityException(
+                    EntityException.Kind.UNSTORABLE,
+                    what
+                            + " has the generic class "
+                            + type.getName()
+                            + ", whose type arguments are not known: wrap it in a record");
+        }
+        return StoredType.of(what, codec(typeOf(type), what).strict(), EntityLimits.VALUE_BYTES);
+    }
+
+    StoredType reply(Class<?> message, String what, int bytesMax) {
+        JavaType[] declared = typeOf(message).findTypeParameters(Message.class);
+        return StoredType.of(what, codec(declared[0], what), bytesMax);
+    }
+
+    /// The format of a value that is only reported, such as the reason of a refusal.
+    public StoredType lenient(Class<?> type) {
+        return lenient.computeIfAbsent(
+                type,
+                _ -> {
+                    String what = "a " + type.getSimpleName();
+                    return StoredType.of(what, codec(typeOf(type), what), EntityLimits.VALUE_BYTES);
+                });
+    }
+
+    private Codec<Object> codec(JavaType type, String what) {
+        try {
+            return json.codec(JsonFormats.Use.ROW, type, what);
+        } catch (IllegalArgumentException refused) {
+            throw new EntityException(
+                    EntityException.Kind.UNSTORABLE,
+                    refused.getMessage()
+                            + ". Classes that need a module of Jackson, as Kotlin's do, get it from"
+                            + " Entity.of",
+                    refused);
+        }
+    }
+
+    private static JavaType typeOf(Class<?> type) {
+        return TypeFactory.defaultInstance().constructType(type);
+    }
+
+    /// The class of a value; for an enum constant with a body, that of its enum.
+    public static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+}

@@ -1,0 +1,131 @@
+package dev.quorate.entity;
+
+import dev.quorate.message.Message;
+import dev.quorate.service.Service;
+import dev.quorate.types.Bytes;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// An [Entity] without its generic types, as nodes execute it.
+///
+/// @param initial creates the value of an entity that has none
+/// @param handlers by the names of their messages
+/// @param version the highest [dev.quorate.service.Since] of all its types
+/// @param adapted the service of a [ServiceAdapter]
+/// @hidden
+public record EntityType(
+        String name,
+        EntityFormats formats,
+        StoredType value,
+        Supplier<Object> initial,
+        Map<String, Elements> collections,
+        Map<String, Handler> handlers,
+        @Nullable Consumer<EntityHandle<Object>> timer,
+        int version,
+        @Nullable Service<?, ?, ?> adapted) {
+    /// The formats of a collection.
+    public record Elements(Sorted<?, ?> declared, StoredType keys, StoredType values) {}
+
+    /// The formats and the code of one class of messages.
+    ///
+    /// @param code gets an [EntityHandle] if the message is a write
+    public record Handler(
+            Class<?> type,
+            boolean isWrite,
+            StoredType messages,
+            StoredType replies,
+            BiFunction<EntityView<Object>, Object, @Nullable Object> code) {
+        /// The name in logs.
+        public String name() {
+            return type.getSimpleName();
+        }
+    }
+
+    /// The handler of a message, or of its sealed interface.
+    ///
+    /// @throws EntityException if there is none
+    public Handler handlerOf(Message<?> message) {
+        Handler own = handlers.get(message.getClass().getSimpleName());
+        if (own != null && own.type().isInstance(message)) {
+            return own;
+        }
+        return handlers.values().stream()
+                .filter(one -> one.type().isInstance(message))
+                .findFirst()
+                .orElseThrow(() -> unknown(message.getClass().getName()));
+    }
+
+    /// The error for a message without a handler.
+    public EntityException unknown(String message) {
+        return new EntityException(
+                EntityException.Kind.UNKNOWN_MESSAGE,
+                "%s has no handler for %s, only for %s: add it with onWrite or onRead"
+                        .formatted(this, message, handlers.keySet()));
+    }
+
+    EntityType with(Elements added) {
+        return new EntityType(
+                name,
+                formats,
+                value,
+                initial,
+                plus(collections, added.declared().name(), added),
+                handlers,
+                timer,
+                Math.max(version, added.values().codec().version()),
+                adapted);
+    }
+
+    EntityType with(Handler added) {
+        int needed =
+                Math.max(added.messages().codec().version(), added.replies().codec().version());
+        return new EntityType(
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                plus(handlers, added.name(), added),
+                timer,
+                Math.max(version, needed),
+                adapted);
+    }
+
+    EntityType withTimer(Consumer<EntityHandle<Object>> handler) {
+        if (timer != null) {
+            throw new IllegalArgumentException(this + " has a handler for its timer already");
+        }
+        return new EntityType(
+                name, formats, value, initial, collections, handlers, handler, version, adapted);
+    }
+
+    private <T> Map<String, T> plus(Map<String, T> known, String key, T added) {
+        Map<String, T> all = new LinkedHashMap<>(known);
+        if (all.put(key, added) != null) {
+            throw new IllegalArgumentException(
+                    this + " has the name " + key + " twice: rename one");
+        }
+        return Collections.unmodifiableMap(all);
+    }
+
+    /// Refuses the name of a type or collection that rows cannot contain.
+    static String requireName(String name) {
+        if (!name.matches("[^\\p{Cntrl}\\p{Cs}#]+")
+                || Bytes.utf8(name).length() > Service.NAME_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "a name has 1 to %d bytes, without control characters and #: \"%s\""
+                            .formatted(Service.NAME_BYTES_MAX, name));
+        }
+        return name;
+    }
+
+    @Override
+    public String toString() {
+        return "entity " + name;
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorate.entity;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.boundary.UserCode;
+import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The format of one part of an entity, with typed errors.
+///
+/// @param what names the part, such as `the value of entity customer`
+/// @hidden
+public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMax) {
+    @SuppressWarnings({"unchecked", "NullAway"}) // the signatures of Entity ensure the types
+    static StoredType of(String what, Codec<?> codec, int bytesMax) {
+        return new StoredType(what, (Codec<@Nullable Object>) codec, bytesMax);
+    }
+
+    /// Encodes a value.
+    ///
+    /// @throws EntityException whose own message is equal on all replicas
+    public Bytes encode(@Nullable Object value) {
+        try {
+            return EntityLimits.require(codec.encode(value), bytesMax, what);
+        } catch (RuntimeException failure) {
+            throw unstorable(value, failure);
+        }
+    }
+
+    /// Also checks that it can be decoded: a stored value that cannot would stop all replicas.
+    public Bytes encodeVerified(@Nullable Object value) {
+        Bytes encoded = encode(value);
+        try {
+            Objects.requireNonNull(codec.decode(encoded), "it is null");
+            return encoded;
+        } catch (RuntimeException failure) {
+            throw unstorable(value, failure);
+        }
+    }
+
+    private EntityException unstorable(@Nullable Object value, RuntimeException failure) {
+        if (failure instanceof EntityException typed) {
+            return typed;
+        }
+        UserCode.requireDeterministic(ClassUtil.getRootCause(failure));
+        return new EntityException(
+                EntityException.Kind.UNSTORABLE,
+                what
+                        + " cannot be stored and read again: "
+                        + (value == null
+                                ? "it is null"
+                                : "check this "
+                                        + value.getClass().getSimpleName()
+                                        + " and the declared type"),
+                failure);
+    }
+
+    /// Decodes a stored value or a logged message.
+    ///
+    /// @throws UnknownCommand if this program cannot, while another one may (rule K4)
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // as above
+    public <T extends @Nullable Object> T decode(Bytes encoded) {
+        try {
+            return (T) codec.decode(encoded);
+        } catch (RuntimeException failure) {
+            UnknownCommand unknown =
+                    new UnknownCommand(
+                            "this program cannot decode " + what + ": " + failure.getMessage());
+            unknown.initCause(failure);
+            throw unknown;
+        }
+    }
+}

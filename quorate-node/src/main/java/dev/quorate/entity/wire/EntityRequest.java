@@ -1,0 +1,130 @@
+package dev.quorate.entity.wire;
+
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityType;
+import dev.quorate.message.Message;
+import dev.quorate.service.WatchRequest;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.MalformedBytes;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// A log entry or a query about one entity.
+public sealed interface EntityRequest {
+    /// The first byte; no request of the Redis store has it.
+    byte FORMAT = 0x10;
+
+    /// The name of the entity's type.
+    String type();
+
+    /// The entity's key.
+    String key();
+
+    /// A message.
+    ///
+    /// @param version of the type that the message needs
+    /// @param once null unless the caller has an idempotency key
+    record Call(
+            String type,
+            String key,
+            String message,
+            int version,
+            Bytes payload,
+            @Nullable Once once)
+            implements EntityRequest {
+        /// Encodes a message.
+        ///
+        /// @throws dev.quorate.entity.EntityException if the type has no handler for it, or
+        ///   replicas could not read it
+        public static Call of(
+                EntityType type, String key, Message<?> message, @Nullable Once once) {
+            EntityLimits.requireKey(key, "the key of an entity");
+            EntityType.Handler handler = type.handlerOf(message);
+            Bytes payload = handler.messages().encodeVerified(message);
+            return new Call(
+                    type.name(),
+                    key,
+                    handler.name(),
+                    handler.messages().codec().versionOf(message),
+                    payload,
+                    once);
+        }
+    }
+
+    /// An idempotency key, and how long its result is kept.
+    record Once(String key, long keptMicros) {}
+
+    /// Asks for the events of a key, of all types. The reply is a [dev.quorate.service.WatchReply].
+    record Follow(String type, String key, WatchRequest request) implements EntityRequest {}
+
+    /// Asks for the entity as JSON, with at most so many elements of each collection.
+    record Show(String type, String key, int elementsMax) implements EntityRequest {}
+
+    /// Asks for nothing but the position of the log.
+    record Locate(String type, String key) implements EntityRequest {}
+
+    /// The slot of the entity.
+    default int slot() {
+        return KeySlot.of(key().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Encodes the request.
+    default Bytes encode() {
+        BytesWriter out = new BytesWriter().u8(FORMAT).text(key()).text(type());
+        switch (this) {
+            case Call call -> {
+                out.u8(0).text(call.message()).i32(call.version()).bytes(call.payload());
+                if (call.once() instanceof Once(String key, long keptMicros)) {
+                    out.text(key).i64(keptMicros);
+                }
+            }
+            case Follow follow -> follow.request().write(out.u8(1));
+            case Show show -> out.u8(2).i32(show.elementsMax());
+            case Locate _ -> out.u8(3);
+        }
+        return out.finish();
+    }
+
+    /// Whether the bytes begin like such a request.
+    static boolean isOne(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == FORMAT;
+    }
+
+    /// The slot of a request, without decoding the rest.
+    static int slotOf(Bytes encoded) {
+        BytesReader in = new BytesReader(encoded);
+        in.u8();
+        return KeySlot.of(in.text().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Decodes a request.
+    ///
+    /// @throws MalformedBytes if the bytes are none
+    static EntityRequest decode(Bytes encoded) {
+        BytesReader in = new BytesReader(encoded);
+        if (in.u8() != FORMAT) {
+            throw new MalformedBytes("no request of an entity");
+        }
+        String key = in.text();
+        String type = in.text();
+        EntityRequest request =
+                switch (in.below(4)) {
+                    case 0 ->
+                            new Call(
+                                    type,
+                                    key,
+                                    in.text(),
+                                    in.i32(),
+                                    in.bytes(),
+                                    in.hasMore() ? new Once(in.text(), in.i64()) : null);
+                    case 1 -> new Follow(type, key, WatchRequest.read(in));
+                    case 2 -> new Show(type, key, in.i32());
+                    default -> new Locate(type, key);
+                };
+        in.end();
+        return request;
+    }
+}

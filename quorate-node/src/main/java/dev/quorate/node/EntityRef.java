@@ -1,0 +1,232 @@
+package dev.quorate.node;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityEvent;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.EventContent;
+import dev.quorate.message.Message;
+import dev.quorate.message.Read;
+import dev.quorate.node.call.EntityCall;
+import dev.quorate.service.Change;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.VShardId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One entity, from any node. Immutable, and cheap to create.
+///
+/// A write is applied exactly once: it is repeated after a change of leader, and gets its first
+/// result. Methods throw, or their futures fail with:
+///
+/// - a [dev.quorate.message.Refusal] that the handler has thrown;
+/// - an [dev.quorate.entity.EntityException] if the message cannot be executed;
+/// - a [RejectedException] if the cluster has not applied this call, and never will;
+/// - an [UnknownException] if that is not known. With [#once(String)] the call may be repeated.
+public final class EntityRef {
+    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration KEPT_MAX = Duration.ofDays(3_660);
+
+    private final EntityClient client;
+    private final Entity<?> type;
+    private final String key;
+    private final VShardId vshard;
+    private final Options options;
+
+    record Options(
+            Duration limit,
+            ReadLevel level,
+            @Nullable RequestId id,
+            EntityRequest.@Nullable Once once) {
+        static final Options DEFAULT =
+                new Options(Shards.DEFAULT_DEADLINE, ReadLevel.LINEARIZABLE, null, null);
+    }
+
+    /// A reply, and the state that it was read from.
+    ///
+    /// @param position includes all changes that the reply includes: a watch continues from here
+    public record Reading<R extends @Nullable Object>(R reply, Watch.Position position) {}
+
+    EntityRef(EntityClient client, Entity<?> type, String key, Options options) {
+        this.client = client;
+        this.type = type;
+        this.key = key;
+        this.options = options;
+        vshard = KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private EntityRef with(Options changed) {
+        return new EntityRef(client, type, key, changed);
+    }
+
+    /// Another deadline than 5 seconds, also for a read that waits.
+    ///
+    /// @param deadline at most half an hour
+    public EntityRef withDeadline(Duration deadline) {
+        Session.requireLimit(deadline);
+        return with(new Options(deadline, options.level, options.id, options.once));
+    }
+
+    /// Another level for reads than linearizable.
+    public EntityRef withLevel(ReadLevel level) {
+        return with(new Options(options.limit, level, options.id, options.once));
+    }
+
+    /// Like [#once(String, Duration)], for a day.
+    public EntityRef once(String idempotencyKey) {
+        return once(idempotencyKey, KEPT);
+    }
+
+    /// Applies a write once for all calls to this entity with the caller's own key, such as an HTTP
+    /// `Idempotency-Key`. Later calls get the first result, also if that is a refusal or a failure.
+    /// With another message they fail with `KEY_REUSED`.
+    ///
+    /// @param kept how long the result stays on disk; from a second to ten years
+    public EntityRef once(String idempotencyKey, Duration kept) {
+        if (EntityLimits.requireKey(idempotencyKey, "the idempotency key").isEmpty()) {
+            throw new IllegalArgumentException("an idempotency key must not be empty");
+        }
+        if (kept.toSeconds() < 1 || kept.compareTo(KEPT_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "a result is kept between a second and ten years: " + kept);
+        }
+        return with(
+                new Options(
+                        options.limit,
+                        options.level,
+                        null,
+                        new EntityRequest.Once(idempotencyKey, kept.toNanos() / 1_000)));
+    }
+
+    /// Applies a write once for all calls with this id, while it is valid; see
+    /// [Shards#newRequestId].
+    public EntityRef once(RequestId id) {
+        return with(new Options(options.limit, options.level, id, null));
+    }
+
+    /// Sends a message, and waits for its reply.
+    public <R extends @Nullable Object> R ask(Message<R> message) {
+        return client.await(askAsync(message), options.limit);
+    }
+
+    /// Like [#ask], without blocking. Concurrent messages have no order.
+    public <R extends @Nullable Object> CompletableFuture<R> askAsync(Message<R> message) {
+        EntityCall<R> call;
+        try {
+            call = callOf(message);
+        } catch (EntityException invalid) {
+            return CompletableFuture.failedFuture(invalid);
+        }
+        CompletableFuture<Outcome> asked = send(call);
+        return GivingUp.on(
+                asked, asked.thenApply(outcome -> replyOf(call, Outcomes.applied(outcome))));
+    }
+
+    private <R extends @Nullable Object> EntityCall<R> callOf(Message<R> message) {
+        return EntityCall.of(client.node.machines(), type, key, message, options.once);
+    }
+
+    private CompletableFuture<Outcome> send(EntityCall<?> call) {
+        RequestId id = options.id;
+        return client.node
+                .versions()
+                .whenActive(
+                        call.need(),
+                        options.limit,
+                        left -> {
+                            if (!call.handler().isWrite()) {
+                                return client.read(call.request(), options.level, left);
+                            }
+                            Bytes entry = call.request().encode();
+                            return id == null
+                                    ? client.session.submit(vshard, entry, left)
+                                    : client.session.submitOnce(id, vshard, entry, left);
+                        },
+                        // an earlier call with the id may have been applied through another node
+                        refusal -> id == null ? refusal : new Outcome.Unknown(refusal.sentence()));
+    }
+
+    private static <R extends @Nullable Object> R replyOf(
+            EntityCall<R> call, Outcome.Applied applied) {
+        try {
+            return call.reply(EntityResult.decode(applied.result()));
+        } catch (UnknownCommand undecodable) {
+            throw new IllegalStateException(
+                    "the message was executed, but " + undecodable.getMessage(), undecodable);
+        }
+    }
+
+    /// Like [#ask], and also returns the position from which changes can be watched.
+    public <R extends @Nullable Object> Reading<R> askWithPosition(Read<R> message) {
+        EntityCall<R> call = callOf(message);
+        Reading<Outcome.Applied> read = positioned(() -> send(call));
+        return new Reading<R>(replyOf(call, read.reply()), read.position());
+    }
+
+    /// Reads again if the vShard has moved meanwhile: the index could belong to either log.
+    private Reading<Outcome.Applied> positioned(Supplier<CompletableFuture<Outcome>> read) {
+        while (true) {
+            long epoch = client.cluster.shards().epochOf(vshard);
+            Outcome.Applied applied = Outcomes.applied(client.await(read.get(), options.limit));
+            if (epoch == client.cluster.shards().epochOf(vshard)) {
+                return new Reading<>(applied, new Watch.Position(epoch, applied.at().index()));
+            }
+        }
+    }
+
+    /// Watches the entity from now on, in whichever group it is.
+    ///
+    /// @param consumer called for one event at a time
+    public Watch watch(Consumer<EntityEvent> consumer) {
+        awaitType();
+        return watch(
+                positioned(() ->
+                                client.read(
+                                        new EntityRequest.Locate(type.name(), key),
+                                        ReadLevel.LINEARIZABLE,
+                                        options.limit))
+                        .position(),
+                consumer);
+    }
+
+    /// Watches the entity after the position of a [Reading] or of an earlier [Watch].
+    public Watch watch(Watch.Position after, Consumer<EntityEvent> consumer) {
+        awaitType();
+        Watch.Source source =
+                Watch.alwaysFollowing(
+                        client.cluster.shards(),
+                        vshard,
+                        request -> new EntityRequest.Follow(type.name(), key, request).encode());
+        Consumer<Change> decoder =
+                change -> {
+                    EntityEvent event = EventContent.decode(type.type(), change.content());
+                    if (event != null) {
+                        consumer.accept(event);
+                    }
+                };
+        Scheduler scheduler = client.cluster.scheduler();
+        return scheduler.equals(Scheduler.system())
+                ? Watch.start(source, after, decoder)
+                : Watch.start(source, after, decoder, scheduler);
+    }
+
+    private void awaitType() {
+        client.node.versions().awaitActive(type.name(), 1, /* isWrite= */ false, options.limit);
+    }
+
+    @Override
+    public String toString() {
+        return type + " " + key;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.boundary.UserCode;
+import dev.quorate.entity.EntitySize;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.Workspace;
+import dev.quorate.query.GatherOperation;
+import dev.quorate.query.ScanOperation;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.IntConsumer;
+
+/// The factory of a node that hosts entities, as the node's clients need it. It is implemented in
+/// `quorate-entities`, so that other nodes need no storage engine. Thread-safe.
+public interface EntityHost extends StateMachineFactory, AutoCloseable {
+    /// Why such a node refuses the calls of a service.
+    String NO_SERVICES =
+            "this node hosts entities, and no services: send the messages of a ServiceAdapter";
+
+    /// A factory that gets its storage from the node that starts with it.
+    interface Unopened {
+        /// The factory for one run of a node, which closes it.
+        EntityHost openFor(QuorateConfig config);
+    }
+
+    /// A transaction's private copy of entities.
+    interface Copy extends Workspace {
+        /// Locks an entity, and executes a message on its copy.
+        ///
+        /// @param written receives the version of the type that each changed entity needs
+        /// @throws dev.quorate.api.UnknownCommand if this program is too old for the entity
+        EntityResult execute(EntityRequest.Call call, IntConsumer written);
+    }
+
+    /// The hosted types by name.
+    Map<String, EntityType> types();
+
+    /// The query with which a transaction first reads an entity.
+    SlotBytes fetching(String type, String key);
+
+    /// Creates the copy for a run.
+    ///
+    /// @param code receives the failures of timers
+    Copy copy(SlotAccess access, UserCode code);
+
+    /// Asks all entities of a type the read in an encoded call, and lists each key with its encoded
+    /// result.
+    ScanOperation<?, Bytes, Map.Entry<String, Bytes>> scan();
+
+    /// The sizes in the replicas of this node, by type.
+    SortedMap<String, EntitySize> sizes();
+
+    /// Sums up the sizes of all groups; the request is ignored.
+    GatherOperation<?, Long, SortedMap<String, EntitySize>> sizesOfGroups();
+
+    /// Converts a piece of a backup of services, which this node adapts, to rows.
+    Bytes rowsOf(Bytes piece);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,152 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.entity.EntitySize;
+import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The entities of a [Keyspace]: their heads and elements, and the timers and sizes that follow
+/// from the heads. These are rows of other kinds than keys, so no Redis command reaches them (rule
+/// K7). Not thread-safe, except for [#sizes].
+public final class EntityRows {
+    private final Keyspace keys;
+    private final Rows rows;
+    private final RowSource stored;
+    private final Map<String, EntitySize> sizes = new ConcurrentHashMap<>();
+    private final Set<String> resized = new HashSet<>();
+    private final TimerIndex timers;
+    private final WritableShards writable;
+
+    EntityRows(Keyspace keys, Rows rows, RowSource stored, List<Remembered> kept) {
+        this.keys = keys;
+        this.rows = rows;
+        this.stored = stored;
+
+        timers = new TimerIndex(stored, rows);
+        writable = new WritableShards(kept);
+        stored.scan(
+                rows.size(""),
+                rows.sizesEnd(),
+                (row, value) -> {
+                    BytesReader in = new BytesReader(value);
+                    sizes.put(Rows.typeOfSize(row), new EntitySize(in.i64(), in.i64()));
+                    return true;
+                });
+    }
+
+    /// All rows, with the unwritten changes.
+    public RowSource source() {
+        return stored;
+    }
+
+    public EntityHead head(EntityName name) {
+        return EntityHead.decode(stored.get(rows.entity(name)));
+    }
+
+    /// Replaces a head. A savepoint does not cover that, so it must follow the handler.
+    public void replace(EntityName name, EntityHead old, EntityHead next) {
+        if (old.isAbsent() && next.isAbsent()) {
+            return;
+        }
+        keys.change(rows.entity(name), next.isAbsent() ? null : next.encode());
+        if (old.timerMicros() != next.timerMicros()) {
+            if (old.timerMicros() != Cell.NEVER) {
+                keys.change(rows.timer(timerOf(name, old)), null);
+            }
+            if (next.timerMicros() != Cell.NEVER) {
+                TimerIndex.Timer timer = timerOf(name, next);
+                keys.change(rows.timer(timer), Bytes.EMPTY);
+                timers.added(timer);
+            }
+        }
+        int count = (next.isAbsent() ? 0 : 1) - (old.isAbsent() ? 0 : 1);
+        long bytes = next.bytes() - old.bytes() + (long) count * name.name().length();
+        if (count != 0 || bytes != 0) {
+            sizes.merge(name.type(), new EntitySize(count, bytes), EntitySize::plus);
+            resized.add(name.type());
+        }
+    }
+
+    private static TimerIndex.Timer timerOf(EntityName name, EntityHead head) {
+        return new TimerIndex.Timer(name.slot(), head.timerMicros(), name.encode());
+    }
+
+    /// Stores a head that a move or a transaction brings; null removes it.
+    void copy(Bytes row, @Nullable Bytes value) {
+        EntityName name = Rows.entityOf(row);
+        replace(name, head(name), EntityHead.decode(value));
+    }
+
+    /// Stores an element; null removes it.
+    public void putElement(Bytes row, @Nullable Bytes value) {
+        keys.change(row, value);
+    }
+
+    /// Leaves all elements of a collection to the sweep.
+    public void removeLater(int vshard, long stamp) {
+        keys.removeLater(rows.remains(vshard, stamp, Bytes.EMPTY));
+    }
+
+    /// A log time before which no timer can fire.
+    public long firstTimerMicros() {
+        return Math.max(timers.firstMicros(this::isFree), writable.pausedUntilMicros());
+    }
+
+    /// The entity whose timer is the next to fire at this log time; null for none.
+    public @Nullable EntityName due(long micros) {
+        if (writable.hasMarks() || micros < writable.pausedUntilMicros()) {
+            return null;
+        }
+        TimerIndex.Timer timer = timers.due(micros, this::isFree);
+        return timer == null ? null : EntityName.decode(timer.name());
+    }
+
+    private boolean isFree(int slot) {
+        return !writable.isClosed(slot) && !keys.locks().slots().contains(slot);
+    }
+
+    /// See [Keyspace#replaced].
+    void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
+        obsolete.forEach(name -> writable.follow(name, /* exists= */ false));
+        if (next != null) {
+            writable.follow(next, /* exists= */ true);
+        }
+    }
+
+    /// The stored entities by type, including those of moving vShards. Any thread.
+    public Map<String, EntitySize> sizes() {
+        return Collections.unmodifiableMap(sizes);
+    }
+
+    /// The number of heads.
+    public long count() {
+        return sizes.values().stream().mapToLong(EntitySize::count).sum();
+    }
+
+    /// Adds the changed sizes to a write.
+    void writeSizes(WriteSet pending) {
+        for (String type : resized) {
+            EntitySize size = Objects.requireNonNull(sizes.get(type));
+            if (size.count() == 0) {
+                sizes.remove(type);
+                pending.remove(rows.size(type));
+            } else {
+                pending.put(
+                        rows.size(type),
+                        new BytesWriter().i64(size.count()).i64(size.bytes()).finish());
+            }
+        }
+        resized.clear();
+    }
+}

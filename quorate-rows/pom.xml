@@ -10,6 +10,8 @@
 
   <properties>
     <tests.parallel>true</tests.parallel>
+    <!-- no API -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -21,12 +21,12 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,13 +45,11 @@ class EntityOperationsIT {
 
     private static String command(int exitCode, Quorate node, NodeAdmin admin, Object... words)
             throws Exception {
+        String token = Files.readString(node.config().directory().resolve("admin.token")).strip();
         return quorate(
+                Map.of("QUORATE_ADMIN", admin.url(), "QUORATE_ADMIN_TOKEN", token),
                 exitCode,
-                Stream.concat(
-                                Stream.of(words),
-                                Stream.of(
-                                        "--admin", admin.url(), "--dir", node.config().directory()))
-                        .toArray());
+                words);
     }
 
     @Test

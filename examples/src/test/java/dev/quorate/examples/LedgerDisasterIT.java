@@ -206,6 +206,11 @@ class LedgerDisasterIT {
 
     /// Runs the command, without the jar of the examples.
     static String quorate(int exitCode, Object... arguments) throws Exception {
+        return quorate(Map.of(), exitCode, arguments);
+    }
+
+    static String quorate(Map<String, String> environment, int exitCode, Object... arguments)
+            throws Exception {
         String classPath =
                 Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                         .filter(entry -> !entry.contains("/examples/"))
@@ -219,7 +224,9 @@ class LedgerDisasterIT {
                                 classPath,
                                 "dev.quorate.app.Main"));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
         return output;

@@ -115,14 +115,15 @@ public final class EntityBench {
             }
         }
         for (Kind kind : List.of(plain, entity)) {
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-8s %,7.0f writes/s (%,.0f to %,.0f), %.0f %% of HINCRBY%n",
-                    kind.name(),
-                    kind.median(),
-                    Collections.min(kind.rates()),
-                    Collections.max(kind.rates()),
-                    100 * kind.median() / plain.median());
+            IO.println(
+                    String.format(
+                            Locale.ROOT,
+                            "%-8s %,7.0f writes/s (%,.0f to %,.0f), %.0f %% of HINCRBY",
+                            kind.name(),
+                            kind.median(),
+                            Collections.min(kind.rates()),
+                            Collections.max(kind.rates()),
+                            100 * kind.median() / plain.median()));
         }
     }
 

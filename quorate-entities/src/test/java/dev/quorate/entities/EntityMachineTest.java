@@ -17,7 +17,10 @@ import dev.quorate.entity.Sorted;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.engine.Engine;
+import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.RocksEngine;
+import dev.quorate.kv.engine.WriteSet;
+import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
@@ -31,6 +34,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +82,7 @@ class EntityMachineTest {
                                     list.range(ROWS).after(page.after()).limit(100).values());
 
     @TempDir private Path directory;
+    private Engine real;
     private RowStorage storage;
     private EntityMachine machine;
     private Entity<?> type;
@@ -85,10 +90,11 @@ class EntityMachineTest {
     private long micros;
     private long rowsRead;
     private long bytesSent;
+    private final AtomicLong largestWrite = new AtomicLong();
 
     @BeforeEach
     void openEngine() {
-        Engine real = RocksEngine.open(directory);
+        real = RocksEngine.open(directory);
         storage =
                 RowStorage.of(
                         proxy(
@@ -103,7 +109,13 @@ class EntityMachineTest {
                                                                 ++rowsRead > 0
                                                                         && visitor.row(row, value);
                                     }
-                                    return method.invoke(real, arguments);
+                                    if (method.getName().equals("write")) {
+                                        largestWrite.accumulateAndGet(
+                                                ((WriteSet) arguments[0]).rows().size(), Math::max);
+                                    }
+                                    return method.getName().equals("close")
+                                            ? null
+                                            : method.invoke(real, arguments);
                                 }));
     }
 
@@ -115,7 +127,7 @@ class EntityMachineTest {
     @AfterEach
     void close() {
         machine.close();
-        storage.close();
+        real.close();
     }
 
     private void run(Entity<?> program) {
@@ -214,6 +226,34 @@ class EntityMachineTest {
         apply(Bytes.EMPTY);
         assertThat(machine.sizes()).containsExactly(Map.entry("t", new EntitySize(1, 11)));
         assertThat(write("a", new Touch(1), once)).isNotEqualTo(first);
+    }
+
+    /// A replica that catches up gets long batches, in all its groups at once.
+    @Test
+    void aBatchOfSmallMessagesDoesNotKeepAllItsRowsOnTheHeap() {
+        machine =
+                Entities.of(LIST)
+                        .inMemory()
+                        .machine(
+                                new RowMachine.Setup(
+                                        EngineReference.first(storage.engine(), () -> {}, 1 << 20),
+                                        new GroupId(1),
+                                        null));
+        machine.apply(
+                LongStream.rangeClosed(1, 100)
+                        .mapToObj(i ->
+                                new Command(
+                                        i,
+                                        i,
+                                        EntityRequest.Call.of(
+                                                        LIST.type(),
+                                                        "k" + i,
+                                                        new Fill(0, 1_000),
+                                                        null)
+                                                .encode()))
+                        .toList());
+        machine.flush();
+        assertThat(largestWrite).hasValueBetween(1_000, 40_000);
     }
 
     @Test

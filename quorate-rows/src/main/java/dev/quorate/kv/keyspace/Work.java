@@ -37,6 +37,8 @@ public final class Work {
     /// The same for a large request: what a transaction can commit.
     public static final long LARGE_KEPT_BYTES_MAX = TransactionLimits.DEFAULT.writeBytesMax();
 
+    private static final long BATCH_BYTES_MAX = 1 << 20;
+
     private boolean isLarge;
     private int replyBytesMax = Integer.MAX_VALUE;
 
@@ -149,7 +151,13 @@ public final class Work {
         earlierBytes = 0;
     }
 
-    /// Whether a batch of entries has changed so much that it should be written before its end.
+    /// Whether a batch of entries should be written before its end. The limit is low, because small
+    /// entries may write much, and a node that catches up applies all its groups at once.
+    public boolean isWriteDue() {
+        return earlierBytes + keptBytes > BATCH_BYTES_MAX;
+    }
+
+    /// Whether the unwritten changes are larger than those of one entry may be.
     public boolean isFull() {
         return earlierBytes + keptBytes > KEPT_BYTES_MAX;
     }

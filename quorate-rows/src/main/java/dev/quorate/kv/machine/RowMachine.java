@@ -169,7 +169,7 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
                 ArchiveTick tick = ArchiveTick.in(command.command());
                 boolean isRecorded =
                         tick != null || isArrivalArchived || export.recording() != null;
-                if (keys.work().isFull() || keys.isPartlyWritten() || isRecorded) {
+                if (keys.work().isWriteDue() || keys.isPartlyWritten() || isRecorded) {
                     keys.write();
                     changes.written(keys.status().index());
                 }

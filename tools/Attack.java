@@ -99,7 +99,7 @@ final class Attack {
         String[] words = name.split(" ");
         if (words[0].equals("sim")) {
             play(words[1], Long.parseUnsignedLong(words[2].substring(2), 16));
-        } else if (words[0].equals("test") && Files.exists(sourceOf(words[1]))) {
+        } else if (words[0].equals("test") && isCompiled(words[1])) {
             PostDiscoveryFilter named =
                     test ->
                             FilterResult.includedIf(
@@ -109,6 +109,11 @@ final class Attack {
                                                     && method.getMethodName().equals(words[2])));
             test(words[1], named);
         }
+    }
+
+    private static boolean isCompiled(String test) {
+        String file = "dev/quorate/" + test.replace('.', '/') + ".class";
+        return ClassLoader.getSystemResource(file) != null;
     }
 
     private void search(Path mutated, String scenario, long firstSeed, int rounds) {

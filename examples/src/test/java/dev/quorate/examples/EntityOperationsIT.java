@@ -8,12 +8,16 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
 import dev.quorate.entity.ServiceAdapter;
+import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
+import dev.quorate.service.Since;
 import dev.quorate.sim.TestCluster;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
@@ -23,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -101,6 +106,22 @@ class EntityOperationsIT {
         }
     }
 
+    @Since(2)
+    record Audit() implements Read<Long> {}
+
+    @Test
+    void aRollbackAfterTheFirstUseNamesItsCause() {
+        Entity<Long> newer = BOOK.onRead(Audit.class, (book, _) -> book.get());
+        try (TestCluster cluster = TestCluster.start(directory, Entities.of(newer))) {
+            cluster.node(3)
+                    .entity(newer, "cash")
+                    .withDeadline(Duration.ofMinutes(1))
+                    .ask(new Audit());
+            assertThatThrownBy(() -> cluster.restart(3, Entities.of(BOOK)))
+                    .hasMessageContaining("uses version 2 of entity book");
+        }
+    }
+
     @Test
     void aServiceMovesToDiskWithItsData() throws Exception {
         Path backups = directory.resolve("backups");
@@ -115,6 +136,10 @@ class EntityOperationsIT {
             command(0, node, admin, "backup", backups);
         }
         var books = ServiceAdapter.of(ServiceLedger.SERVICE);
+        assertThatThrownBy(() ->
+                        Quorate.startSingle(directory.resolve("heap"), Entities.of(books.entity()))
+                                .close())
+                .isInstanceOf(StartRefused.class);
         try (Quorate node =
                         Quorate.startSingle(
                                 directory.resolve("disk"), Entities.of(books.entity()));

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Quorate node = Quorate.start(config, Entities.of(CUSTOMER, ORDER));
 /// ```
 ///
-/// The node keeps them in RocksDB in its directory, or on the heap if the setting `engine` is
+/// The node keeps them in RocksDB in its directory, or on the heap if the setting `engine.kind` is
 /// `memory`. Every node must host the same types. To add one, restart the nodes one by one with it:
 /// its messages wait until all nodes have it.
 public final class Entities implements StateMachineFactory, EntityHost.Unopened {
@@ -87,8 +87,10 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
     /// @hidden
     @Override
     public EntityHost openFor(QuorateConfig config) {
-        Path states = new NodeDirectory(config.directory()).states();
-        if (hasSavedStates(states)) {
+        NodeDirectory directory = new NodeDirectory(config.directory());
+        Path states = directory.states();
+        // the node also saves rows on the heap, until these have a file of their own
+        if (store == null && hasFile(states, ".state") && !hasFile(directory.data(), "")) {
             throw new StartRefused(
                     states
                             + " has the states of services, and a node cannot change to entities."
@@ -98,11 +100,12 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
         return new HostedEntities(types, store, () -> storage(config));
     }
 
-    private static boolean hasSavedStates(Path states) {
-        try (Stream<Path> files = Files.isDirectory(states) ? Files.list(states) : Stream.empty()) {
-            return files.anyMatch(file -> file.getFileName().toString().endsWith(".state"));
+    private static boolean hasFile(Path directory, String suffix) {
+        try (Stream<Path> files =
+                Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            return files.anyMatch(file -> file.toString().endsWith(suffix));
         } catch (IOException failure) {
-            throw new StartRefused(states + " cannot be read: " + failure, failure);
+            throw new StartRefused(directory + " cannot be read: " + failure, failure);
         }
     }
 

@@ -227,7 +227,10 @@ class HandlerTest {
         List.of("c", "bad", "a").forEach(key -> act(key, thing -> thing.wakeAt(due)));
         act("z", thing -> thing.wakeAt(due.minusSeconds(1)));
         act("never", thing -> thing.wakeAt(Instant.MAX));
-        assertFails(Kind.HANDLER_FAILED, "dropped", () -> things.advance(Duration.ofSeconds(9)));
+        assertFails(
+                Kind.HANDLER_FAILED,
+                "dropped: key bad",
+                () -> things.advance(Duration.ofSeconds(9)));
         things.advance(Duration.ofDays(9));
         assertThat(fired).containsExactly("z", "a", "bad", "c");
         assertThat(things.<Boolean>inspect("bad", EntityView::exists)).isFalse();

@@ -136,7 +136,7 @@ public final class EntitySimulation {
                             : cause.toString();
             throw new AssertionError(
                     "seed 0x%x (-D%s=0x%x runs it alone): %s".formatted(seed, SEED, seed, finding),
-                    cause == null ? failure : cause);
+                    cause);
         }
     }
 

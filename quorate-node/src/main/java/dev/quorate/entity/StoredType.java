@@ -53,7 +53,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
                                 ? "it is null"
                                 : "check this "
                                         + value.getClass().getSimpleName()
-                                        + " and the declared type"),
+                                        + ", and name a sealed type in Entity.of or Sorted.of"),
                 failure);
     }
 

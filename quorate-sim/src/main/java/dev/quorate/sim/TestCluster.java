@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.Founders;
+import dev.quorate.node.NodeStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.QuorateConfig;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Three real nodes in this JVM, with files and TLS links on loopback, which a test can stop and
@@ -125,9 +127,22 @@ public final class TestCluster implements AutoCloseable {
     /// A node becomes ready only together with another one.
     private void awaitReady() {
         running.forEach((number, node) -> {
-            if (running.size() > 1 && !node.awaitReady(READY)) {
-                throw new IllegalStateException(
-                        "node " + number + " is not ready: " + node.lifecycle().describe());
+            for (long waited = 0;
+                    running.size() > 1 && !node.awaitReady(Duration.ofSeconds(1));
+                    waited++) {
+                // a program that is too old for the cluster never becomes ready
+                String trouble =
+                        node.status().parts().stream()
+                                .filter(part -> part.name().equals("services"))
+                                .map(NodeStatus.Part::trouble)
+                                .collect(Collectors.joining());
+                if (!trouble.isEmpty() || waited == READY.toSeconds()) {
+                    throw new IllegalStateException(
+                            "node "
+                                    + number
+                                    + " is not ready: "
+                                    + (trouble.isEmpty() ? node.lifecycle().describe() : trouble));
+                }
             }
         });
     }

@@ -212,8 +212,8 @@ public final class BackupJobs implements AutoCloseable {
             requireUsable(target);
             if (!new ClusterExport(node).isStore()) {
                 throw new BackupFailed(
-                        "Only the key-value store archives its changes: take backups of this"
-                                + " application without --continuous.");
+                        "Only the key-value store and entities archive changes: take backups of"
+                                + " this application without --continuous.");
             }
         });
         start("backup", target, () -> archived(target, keep));

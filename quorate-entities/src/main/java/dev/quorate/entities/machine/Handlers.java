@@ -16,6 +16,7 @@ import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.message.Refusal;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,10 +117,21 @@ record Handlers(Map<String, EntityType> types, Supplier<UserCode> code) {
                             handler.accept(handle);
                             return Bytes.EMPTY;
                         });
-        if (result instanceof EntityResult.Failed(EntityException cause)) {
-            code.get().accept("Dropped " + what, cause);
-        } else if (result instanceof EntityResult.Refused refused) {
-            code.get().accept("Dropped " + what, refused.toRefusal(handle.type.formats()));
+        Throwable cause =
+                switch (result) {
+                    case EntityResult.Failed(EntityException error) -> error;
+                    case EntityResult.Refused refused -> refused.toRefusal(handle.type.formats());
+                    case EntityResult.Value _, EntityResult.Unsupported _ -> null;
+                };
+        if (cause != null) {
+            String key = PrintableText.line(handle.name.name().toUtf8());
+            code.get()
+                    .accept(
+                            "Dropped " + what,
+                            new EntityException(
+                                    Kind.HANDLER_FAILED,
+                                    "key " + key + ": " + cause.getMessage(),
+                                    cause));
         }
         return result;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.entities.Entities;
+import dev.quorate.message.Refusal;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.service.Services;
@@ -36,6 +37,8 @@ class TransactionExamplesTest {
                     .as(refused.getMessage())
                     .isEqualTo(Outcome.Code.REFUSED);
             return refused.getMessage();
+        } catch (Refusal refusal) {
+            return refusal.getMessage();
         } catch (Exception failure) {
             throw new AssertionError(line, failure);
         }

@@ -39,9 +39,6 @@ final class SimService extends SimProgram {
     final List<Acknowledged> acknowledged = new ArrayList<>();
     long lastSent;
 
-    /// Number of running operations of operators.
-    int operations;
-
     private final List<StoreProcess> waiting = new ArrayList<>();
 
     SimService(SimCluster cluster) {
@@ -92,6 +89,7 @@ final class SimService extends SimProgram {
     }
 
     /// Runs a blocking operation on any node, unless two are running.
+    @Override
     void operate(Consumer<StoreProcess> operation) {
         StoreProcess process = anyProcess();
         if (process == null || operations > 1) {

@@ -131,11 +131,13 @@ final class StoredScripts {
     }
 
     private @Nullable Bytes get(int kind, Bytes name) {
-        return keys.reservedField(vshard, stamp, new BytesWriter().u8(kind).bytes(name).finish());
+        return keys.elements()
+                .reservedField(vshard, stamp, new BytesWriter().u8(kind).bytes(name).finish());
     }
 
     private void put(int kind, Bytes name, @Nullable Bytes value) {
-        keys.putReservedField(
-                vshard, stamp, new BytesWriter().u8(kind).bytes(name).finish(), value);
+        keys.elements()
+                .putReservedField(
+                        vshard, stamp, new BytesWriter().u8(kind).bytes(name).finish(), value);
     }
 }

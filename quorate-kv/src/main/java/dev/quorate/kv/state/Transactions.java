@@ -98,15 +98,16 @@ final class Transactions {
                 if (fields > FIELDS_MAX) {
                     return null;
                 }
-                keys.visitFields(
-                        key,
-                        cell,
-                        Bytes.EMPTY,
-                        (name, value) -> {
-                            add(digest, name);
-                            add(digest, value);
-                            return true;
-                        });
+                keys.elements()
+                        .visitFields(
+                                key,
+                                cell,
+                                Bytes.EMPTY,
+                                (name, value) -> {
+                                    add(digest, name);
+                                    add(digest, value);
+                                    return true;
+                                });
             }
         }
         return Bytes.wrap(digest.digest());

@@ -144,11 +144,12 @@ final class CombinedScores {
     private void visit(Source source, MemberVisitor visitor) {
         Cell cell = source.cell();
         if (cell != null) {
-            keys.visitFields(
-                    source.key(),
-                    cell,
-                    Bytes.EMPTY,
-                    (member, row) -> visitor.member(member, weighted(source, cell, row)));
+            keys.elements()
+                    .visitFields(
+                            source.key(),
+                            cell,
+                            Bytes.EMPTY,
+                            (member, row) -> visitor.member(member, weighted(source, cell, row)));
         }
     }
 
@@ -159,7 +160,7 @@ final class CombinedScores {
 
     private @Nullable Double score(Source source, Bytes member) {
         Cell cell = source.cell();
-        Bytes row = cell == null ? null : keys.field(source.key(), cell, member);
+        Bytes row = cell == null ? null : keys.elements().field(source.key(), cell, member);
         return cell == null || row == null ? null : (Double) weighted(source, cell, row);
     }
 

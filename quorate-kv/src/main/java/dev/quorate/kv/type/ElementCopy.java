@@ -49,9 +49,10 @@ final class ElementCopy {
         List<Element> found = elements(cell);
         List<Element> byScore = isSorted ? elements(cell.byScore()) : List.of();
         List<Element> index = hasIndex() ? elements(cell.index()) : List.of();
-        index.forEach(one -> keys.putField(to, target.index(), one.name(), one.value()));
-        found.forEach(one -> keys.putField(to, target, one.name(), one.value()));
-        byScore.forEach(one -> keys.putField(to, target.byScore(), one.name(), one.value()));
+        index.forEach(one -> keys.elements().putField(to, target.index(), one.name(), one.value()));
+        found.forEach(one -> keys.elements().putField(to, target, one.name(), one.value()));
+        byScore.forEach(
+                one -> keys.elements().putField(to, target.byScore(), one.name(), one.value()));
         return target;
     }
 
@@ -64,13 +65,14 @@ final class ElementCopy {
             return true;
         }
         long[] bytes = {0};
-        keys.visitAllFields(
-                from,
-                cell,
-                (name, value) -> {
-                    bytes[0] += (long) ROW_BYTES + name.length() + value.length();
-                    return bytes[0] <= largeBytes;
-                });
+        keys.elements()
+                .visitAllFields(
+                        from,
+                        cell,
+                        (name, value) -> {
+                            bytes[0] += (long) ROW_BYTES + name.length() + value.length();
+                            return bytes[0] <= largeBytes;
+                        });
         return bytes[0] > largeBytes;
     }
 
@@ -88,31 +90,33 @@ final class ElementCopy {
     }
 
     private void stagePart(HeldKeys.Stage stage, Cell part, Cell target) {
-        keys.visitAllFields(
-                from,
-                part,
-                (name, value) -> {
-                    if (isInUse(name, value)) {
-                        stage.add(target.stamp(), name, value);
-                    }
-                    return true;
-                });
+        keys.elements()
+                .visitAllFields(
+                        from,
+                        part,
+                        (name, value) -> {
+                            if (isInUse(name, value)) {
+                                stage.add(target.stamp(), name, value);
+                            }
+                            return true;
+                        });
     }
 
     private List<Element> elements(Cell part) {
         List<Element> found = new ArrayList<>();
         Elements limits = new Elements(keys);
         Elements.Collected size = new Elements.Collected(keys.semantics());
-        keys.visitFields(
-                from,
-                part,
-                Bytes.EMPTY,
-                (name, value) -> {
-                    if (isInUse(name, value)) {
-                        found.add(new Element(name, value));
-                    }
-                    return size.addMoved(limits, name, value);
-                });
+        keys.elements()
+                .visitFields(
+                        from,
+                        part,
+                        Bytes.EMPTY,
+                        (name, value) -> {
+                            if (isInUse(name, value)) {
+                                found.add(new Element(name, value));
+                            }
+                            return size.addMoved(limits, name, value);
+                        });
         return found;
     }
 

@@ -57,14 +57,14 @@ public final class HashCalls {
         Cell old = new Elements(keys).find(key, Cell.HASH, now);
         Bytes name = words.next();
         Cell hash = old == null ? Cell.hash(keys.newStamp(key, now), 0, Cell.NEVER) : old;
-        Bytes present = keys.field(key, hash, name);
+        Bytes present = keys.elements().field(key, hash, name);
         String sum =
                 StringParts.sum(
                         present,
                         words.next(),
                         "ERR hash value is not a float",
                         "ERR value is NaN or Infinity");
-        keys.putField(key, hash, name, Bytes.utf8(sum));
+        keys.elements().putField(key, hash, name, Bytes.utf8(sum));
         IndexUpdate index = new IndexUpdate(keys, key, hash);
         if (present == null) {
             index.added(name);
@@ -90,7 +90,8 @@ public final class HashCalls {
         long bytes = 0;
         for (Bytes name : chosen) {
             items.add(new Reply.Bulk(name));
-            Bytes value = hash == null || !withValues ? null : keys.field(key, hash, name);
+            Bytes value =
+                    hash == null || !withValues ? null : keys.elements().field(key, hash, name);
             if (value != null) {
                 items.add(new Reply.Bulk(value));
                 bytes += 2 * Reply.HEADER_BYTES + name.length() + value.length();

@@ -57,30 +57,31 @@ public final class HashPages {
         Bytes[] last = {Bytes.EMPTY};
         boolean[] isFull = {false};
         Bytes[] next = new Bytes[2];
-        keys.visitFields(
-                page.key(),
-                hash,
-                page.mark() == 0 ? Bytes.EMPTY : start(page, hash),
-                (name, value) -> {
-                    if (isFull[0]) {
-                        next[0] = name;
-                        next[1] = value;
-                        return false;
-                    }
-                    keys.work().bytes((long) page.pattern().length() * name.length());
-                    if (glob == null || glob.matches(name)) {
-                        names.add(name);
-                        found.add(new Reply.Bulk(name));
-                        bytes[0] += name.length();
-                        if (!page.namesOnly()) {
-                            found.add(replyOf(hash, value));
-                            bytes[0] += value.length();
-                        }
-                    }
-                    last[0] = name;
-                    isFull[0] = ++rows[0] >= rowsMax || bytes[0] >= PAGE_BYTES;
-                    return true;
-                });
+        keys.elements()
+                .visitFields(
+                        page.key(),
+                        hash,
+                        page.mark() == 0 ? Bytes.EMPTY : start(page, hash),
+                        (name, value) -> {
+                            if (isFull[0]) {
+                                next[0] = name;
+                                next[1] = value;
+                                return false;
+                            }
+                            keys.work().bytes((long) page.pattern().length() * name.length());
+                            if (glob == null || glob.matches(name)) {
+                                names.add(name);
+                                found.add(new Reply.Bulk(name));
+                                bytes[0] += name.length();
+                                if (!page.namesOnly()) {
+                                    found.add(replyOf(hash, value));
+                                    bytes[0] += value.length();
+                                }
+                            }
+                            last[0] = name;
+                            isFull[0] = ++rows[0] >= rowsMax || bytes[0] >= PAGE_BYTES;
+                            return true;
+                        });
         if (next[0] == null) {
             return 0;
         }
@@ -123,17 +124,18 @@ public final class HashPages {
         }
         Bytes[] next = {Bytes.EMPTY};
         int[] rows = {0};
-        keys.visitFields(
-                page.key(),
-                hash,
-                Bytes.EMPTY,
-                (name, _) -> {
-                    if (KeyPage.mark(name) == page.mark()) {
-                        next[0] = KeyPage.after(name);
-                    }
-                    return next[0].isEmpty()
-                            && (keys.work().isLimited() || ++rows[0] < SEARCHED_ROWS_MAX);
-                });
+        keys.elements()
+                .visitFields(
+                        page.key(),
+                        hash,
+                        Bytes.EMPTY,
+                        (name, _) -> {
+                            if (KeyPage.mark(name) == page.mark()) {
+                                next[0] = KeyPage.after(name);
+                            }
+                            return next[0].isEmpty()
+                                    && (keys.work().isLimited() || ++rows[0] < SEARCHED_ROWS_MAX);
+                        });
         return next[0];
     }
 

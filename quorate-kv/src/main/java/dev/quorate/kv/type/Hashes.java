@@ -37,7 +37,7 @@ public final class Hashes {
         Cell changed = hash;
         for (int i = 0; i < set.namesAndValues().size(); i += 2) {
             Bytes name = set.namesAndValues().get(i);
-            boolean exists = keys.field(set.key(), hash, name) != null;
+            boolean exists = keys.elements().field(set.key(), hash, name) != null;
             if (exists && set.onlyIfAbsent()) {
                 return new Reply.Int(0);
             }
@@ -45,7 +45,7 @@ public final class Hashes {
                 index.added(name);
                 changed = FieldOrder.added(changed, name, keys.semantics());
             }
-            keys.putField(set.key(), hash, name, set.namesAndValues().get(i + 1));
+            keys.elements().putField(set.key(), hash, name, set.namesAndValues().get(i + 1));
         }
         index.save();
         keys.put(set.key(), changed);
@@ -64,8 +64,8 @@ public final class Hashes {
         Cell changed = hash;
         long removed = 0;
         for (Bytes name : names) {
-            if (keys.field(key, hash, name) != null) {
-                keys.removeField(key, hash, name);
+            if (keys.elements().field(key, hash, name) != null) {
+                keys.elements().removeField(key, hash, name);
                 index.removed(name);
                 changed = FieldOrder.removed(changed, name);
                 removed++;
@@ -88,7 +88,7 @@ public final class Hashes {
         }
         Cell hash =
                 old == null ? Cell.hash(keys.newStamp(increment.key(), now), 0, Cell.NEVER) : old;
-        Bytes present = keys.field(increment.key(), hash, increment.name());
+        Bytes present = keys.elements().field(increment.key(), hash, increment.name());
         OptionalLong number = present == null ? OptionalLong.of(0) : Decimal.parse(present);
         if (number.isEmpty()) {
             return new Reply.Failure("ERR hash value is not an integer");
@@ -97,7 +97,8 @@ public final class Hashes {
         if (((number.getAsLong() ^ sum) & (increment.delta() ^ sum)) < 0) {
             return new Reply.Failure("ERR increment or decrement would overflow");
         }
-        keys.putField(increment.key(), hash, increment.name(), Bytes.utf8(Long.toString(sum)));
+        keys.elements()
+                .putField(increment.key(), hash, increment.name(), Bytes.utf8(Long.toString(sum)));
         IndexUpdate index = new IndexUpdate(keys, increment.key(), hash);
         if (present == null) {
             index.added(increment.name());
@@ -119,7 +120,7 @@ public final class Hashes {
         List<Reply> values = new ArrayList<>();
         long bytes = 0;
         for (Bytes name : query.names()) {
-            Bytes value = hash == null ? null : keys.field(query.key(), hash, name);
+            Bytes value = hash == null ? null : keys.elements().field(query.key(), hash, name);
             bytes += value == null ? 0 : value.length();
             if (bytes > keys.semantics().replyBytesMax()) {
                 throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
@@ -154,18 +155,19 @@ public final class Hashes {
         List<Bytes> names = new ArrayList<>();
         List<Reply> found = new ArrayList<>();
         long[] bytes = {0};
-        keys.visitFields(
-                key,
-                hash,
-                Bytes.EMPTY,
-                (name, value) -> {
-                    if (FieldOrder.isIn(hash)) {
-                        names.add(name);
-                    }
-                    add(form == KvQuery.HashForm.VALUES ? null : name, found, bytes);
-                    add(form == KvQuery.HashForm.NAMES ? null : value, found, bytes);
-                    return bytes[0] <= keys.semantics().replyBytesMax();
-                });
+        keys.elements()
+                .visitFields(
+                        key,
+                        hash,
+                        Bytes.EMPTY,
+                        (name, value) -> {
+                            if (FieldOrder.isIn(hash)) {
+                                names.add(name);
+                            }
+                            add(form == KvQuery.HashForm.VALUES ? null : name, found, bytes);
+                            add(form == KvQuery.HashForm.NAMES ? null : value, found, bytes);
+                            return bytes[0] <= keys.semantics().replyBytesMax();
+                        });
         if (bytes[0] > keys.semantics().replyBytesMax()) {
             throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
         }

@@ -67,10 +67,11 @@ final class IndexedCursors {
             boolean isBack = after == null || (before != null && rows / STRIDE % 2 == 1);
             Stride stride = new Stride(cursor & HASH_MASK);
             if (isBack) {
-                keys.visitFieldsBack(key, cell.ordered(), before, stride);
+                keys.elements().visitFieldsBack(key, cell.ordered(), before, stride);
                 before = stride.left > 0 ? null : stride.last;
             } else {
-                keys.visitFields(key, cell.ordered(), Objects.requireNonNull(after), stride);
+                keys.elements()
+                        .visitFields(key, cell.ordered(), Objects.requireNonNull(after), stride);
                 after = stride.left > 0 ? null : KeyPage.after(stride.last);
             }
             if (stride.found != null) {

@@ -201,14 +201,15 @@ public final class KeyCommands {
         long most = wanted == 0 ? SAMPLES_MAX : Math.min(wanted, SAMPLES_MAX);
         long[] sample = {0, 0};
         if (cell.isCollection()) {
-            keys.visitFields(
-                    key,
-                    cell,
-                    Bytes.EMPTY,
-                    (name, value) -> {
-                        sample[1] += ROW_BYTES + name.length() + value.length();
-                        return ++sample[0] < most && sample[1] < SAMPLE_BYTES_MAX;
-                    });
+            keys.elements()
+                    .visitFields(
+                            key,
+                            cell,
+                            Bytes.EMPTY,
+                            (name, value) -> {
+                                sample[1] += ROW_BYTES + name.length() + value.length();
+                                return ++sample[0] < most && sample[1] < SAMPLE_BYTES_MAX;
+                            });
         }
         long rows = sample[0] == 0 ? 0 : cell.fields() * (cell.kind() == Cell.SORTED_SET ? 2 : 1);
         return new Reply.Int(

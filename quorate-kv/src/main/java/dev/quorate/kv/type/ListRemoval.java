@@ -85,13 +85,14 @@ final class ListRemoval {
 
     private void write(long from, List<Bytes> values) {
         for (int i = 0; i < values.size(); i++) {
-            keys.putField(key, list, Cell.listElement(position(from + i)), values.get(i));
+            keys.elements()
+                    .putField(key, list, Cell.listElement(position(from + i)), values.get(i));
         }
     }
 
     private void clear(long from, long to) {
         for (long offset = from; offset < to; offset++) {
-            keys.removeField(key, list, Cell.listElement(position(offset)));
+            keys.elements().removeField(key, list, Cell.listElement(position(offset)));
             elements.checkTaken(offset - from);
         }
     }
@@ -112,9 +113,9 @@ final class ListRemoval {
         long[] at = {from};
         Keyspace.KeyVisitor rows = (_, value) -> visitor.element(at[0]++, value) && at[0] < to;
         if (isBack) {
-            keys.visitFieldsBack(key, list, Cell.listElement(position(from) + 1), rows);
+            keys.elements().visitFieldsBack(key, list, Cell.listElement(position(from) + 1), rows);
         } else {
-            keys.visitFields(key, list, Cell.listElement(position(from)), rows);
+            keys.elements().visitFields(key, list, Cell.listElement(position(from)), rows);
         }
     }
 }

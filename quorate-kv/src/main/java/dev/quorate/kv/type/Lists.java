@@ -297,18 +297,19 @@ public final class Lists {
             return;
         }
         long[] left = {count};
-        keys.visitFields(
-                key,
-                list,
-                Cell.listElement(list.first() + from),
-                (_, value) -> visitor.element(value) && --left[0] > 0);
+        keys.elements()
+                .visitFields(
+                        key,
+                        list,
+                        Cell.listElement(list.first() + from),
+                        (_, value) -> visitor.element(value) && --left[0] > 0);
     }
 
     private @Nullable Bytes at(Bytes key, Cell list, long position) {
         long index = position < 0 ? list.fields() + position : position;
         return index < 0 || index >= list.fields()
                 ? null
-                : keys.field(key, list, Cell.listElement(list.first() + index));
+                : keys.elements().field(key, list, Cell.listElement(list.first() + index));
     }
 
     private Reply push(boolean atHead, boolean mayCreate) {
@@ -325,7 +326,8 @@ public final class Lists {
         long size = list.fields();
         for (Bytes value : values) {
             first -= atHead ? 1 : 0;
-            keys.putField(key, list, Cell.listElement(atHead ? first : first + size), value);
+            keys.elements()
+                    .putField(key, list, Cell.listElement(atHead ? first : first + size), value);
             size++;
         }
         Cell changed = Cell.list(list.stamp(), size, first, list.expiryMicros());
@@ -349,7 +351,7 @@ public final class Lists {
         Elements.Collected taken = new Elements.Collected(keys.semantics());
         for (long i = 0; i < count; i++) {
             long position = list.first() + (atHead ? i : list.fields() - 1 - i);
-            Bytes value = keys.field(key, list, Cell.listElement(position));
+            Bytes value = keys.elements().field(key, list, Cell.listElement(position));
             if (keys.semantics().honoursCounts()) {
                 taken.add(value == null ? Bytes.EMPTY : value);
             } else {
@@ -357,10 +359,11 @@ public final class Lists {
             }
         }
         for (long i = 0; i < count; i++) {
-            keys.removeField(
-                    key,
-                    list,
-                    Cell.listElement(list.first() + (atHead ? i : list.fields() - 1 - i)));
+            keys.elements()
+                    .removeField(
+                            key,
+                            list,
+                            Cell.listElement(list.first() + (atHead ? i : list.fields() - 1 - i)));
             elements.checkTaken(i);
         }
         shrink(key, list, atHead ? count : 0, list.fields() - count);
@@ -466,7 +469,7 @@ public final class Lists {
         if (index < 0 || index >= list.fields()) {
             return new Reply.Failure("ERR index out of range");
         }
-        keys.putField(key, list, Cell.listElement(list.first() + index), value);
+        keys.elements().putField(key, list, Cell.listElement(list.first() + index), value);
         keys.put(key, list);
         return Reply.OK;
     }
@@ -502,9 +505,9 @@ public final class Lists {
         long first = list.first() - (shiftsHead ? 1 : 0);
         long start = shiftsHead ? first : first + index + 1;
         for (int i = 0; i < shifted.size(); i++) {
-            keys.putField(key, list, Cell.listElement(start + i), shifted.get(i));
+            keys.elements().putField(key, list, Cell.listElement(start + i), shifted.get(i));
         }
-        keys.putField(key, list, Cell.listElement(first + index), value);
+        keys.elements().putField(key, list, Cell.listElement(first + index), value);
         keys.put(key, Cell.list(list.stamp(), size + 1, first, list.expiryMicros()));
         return new Reply.Int(size + 1);
     }
@@ -562,10 +565,10 @@ public final class Lists {
             kept.removeIf(element -> isRemoved(element));
             long position = list.first() + start;
             for (Bytes element : kept) {
-                keys.putField(key, list, Cell.listElement(position++), element);
+                keys.elements().putField(key, list, Cell.listElement(position++), element);
             }
             for (long i = 0; i < removed; i++) {
-                keys.removeField(key, list, Cell.listElement(position + i));
+                keys.elements().removeField(key, list, Cell.listElement(position + i));
             }
             shrink(key, list, 0, list.fields() - removed);
         }
@@ -607,7 +610,7 @@ public final class Lists {
             for (long i = 0; i < list.fields(); i++) {
                 i = i == kept.first() ? i + kept.count() : i;
                 if (i < list.fields()) {
-                    keys.removeField(key, list, Cell.listElement(list.first() + i));
+                    keys.elements().removeField(key, list, Cell.listElement(list.first() + i));
                     elements.checkTaken(i < kept.first() ? i : i - kept.count());
                 }
             }
@@ -665,9 +668,9 @@ public final class Lists {
                     return compared[0] != length && found.size() < most;
                 };
         if (rank > 0) {
-            keys.visitFields(key, list, Bytes.EMPTY, visitor);
+            keys.elements().visitFields(key, list, Bytes.EMPTY, visitor);
         } else {
-            keys.visitFieldsBack(key, list, null, visitor);
+            keys.elements().visitFieldsBack(key, list, null, visitor);
         }
         return found;
     }

@@ -91,11 +91,12 @@ final class RandomElements {
         long wanted = keys.semantics().count(magnitude(count));
         long choice = Math.max(FIRST_MAX, count < 0 ? 0 : wanted);
         Elements.Collected first = new Elements.Collected(keys.semantics());
-        keys.visitFields(
-                key,
-                cell,
-                Bytes.EMPTY,
-                (name, _) -> first.add(name) && first.items.size() < choice);
+        keys.elements()
+                .visitFields(
+                        key,
+                        cell,
+                        Bytes.EMPTY,
+                        (name, _) -> first.add(name) && first.items.size() < choice);
         Elements.Collected chosen = new Elements.Collected(keys.semantics());
         List<Bytes> left = first.items;
         for (long i = 0; i < wanted && !left.isEmpty(); i++) {

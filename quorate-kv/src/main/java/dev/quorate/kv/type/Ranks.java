@@ -49,15 +49,16 @@ final class Ranks {
 
     private long countRows(Bytes from, @Nullable Bytes to) {
         long[] count = {0};
-        keys.visitFields(
-                key,
-                rows,
-                from,
-                (name, _) -> {
-                    boolean isInside = to == null || Bytes.compareUnsigned(name, to) < 0;
-                    count[0] += isInside ? 1 : 0;
-                    return isInside;
-                });
+        keys.elements()
+                .visitFields(
+                        key,
+                        rows,
+                        from,
+                        (name, _) -> {
+                            boolean isInside = to == null || Bytes.compareUnsigned(name, to) < 0;
+                            count[0] += isInside ? 1 : 0;
+                            return isInside;
+                        });
         return count[0];
     }
 
@@ -91,9 +92,9 @@ final class Ranks {
                         return done[0] < positions.length && positions[done[0]] < end;
                     };
             if (isBack) {
-                keys.visitFieldsBack(key, rows, bucket.to(), visitor);
+                keys.elements().visitFieldsBack(key, rows, bucket.to(), visitor);
             } else {
-                keys.visitFields(key, rows, bucket.from(), visitor);
+                keys.elements().visitFields(key, rows, bucket.from(), visitor);
             }
             if (done[0] == doneBefore) {
                 throw new IllegalStateException("a collection lacks its element " + first);

@@ -155,9 +155,9 @@ final class ScoreRanges {
     private void visit(Bytes key, Cell set, boolean isBack, MemberVisitor visitor) {
         Keyspace.KeyVisitor rows = (name, _) -> visitor.member(ScoreOrder.parse(name));
         if (isBack) {
-            keys.visitFieldsBack(key, set.byScore(), null, rows);
+            keys.elements().visitFieldsBack(key, set.byScore(), null, rows);
         } else {
-            keys.visitFields(key, set.byScore(), Bytes.EMPTY, rows);
+            keys.elements().visitFields(key, set.byScore(), Bytes.EMPTY, rows);
         }
     }
 
@@ -216,9 +216,9 @@ final class ScoreRanges {
                                 && (to == null || Bytes.compareUnsigned(name, to) < 0)
                                 && found.add(ScoreOrder.parse(name));
         if (isBack || start == null) {
-            keys.visitFieldsBack(key, set.byScore(), start, rows);
+            keys.elements().visitFieldsBack(key, set.byScore(), start, rows);
         } else {
-            keys.visitFields(key, set.byScore(), start, rows);
+            keys.elements().visitFields(key, set.byScore(), start, rows);
         }
     }
 
@@ -255,9 +255,10 @@ final class ScoreRanges {
                     high.score == Double.POSITIVE_INFINITY
                             ? null
                             : ScoreOrder.name(Math.nextUp(high.score) + 0.0, Bytes.EMPTY);
-            keys.visitFieldsBack(key, set.byScore(), before, rows);
+            keys.elements().visitFieldsBack(key, set.byScore(), before, rows);
         } else {
-            keys.visitFields(key, set.byScore(), ScoreOrder.name(low.score, Bytes.EMPTY), rows);
+            keys.elements()
+                    .visitFields(key, set.byScore(), ScoreOrder.name(low.score, Bytes.EMPTY), rows);
         }
     }
 

@@ -246,13 +246,13 @@ public final class Sets {
     }
 
     private boolean has(Bytes key, @Nullable Cell set, Bytes member) {
-        return set != null && keys.field(key, set, member) != null;
+        return set != null && keys.elements().field(key, set, member) != null;
     }
 
     private List<Bytes> members(Bytes key, @Nullable Cell set) {
         Elements.Collected found = new Elements.Collected(keys.semantics());
         if (set != null) {
-            keys.visitFields(key, set, Bytes.EMPTY, (member, _) -> found.add(member));
+            keys.elements().visitFields(key, set, Bytes.EMPTY, (member, _) -> found.add(member));
         }
         return found.items;
     }
@@ -271,8 +271,8 @@ public final class Sets {
         IndexUpdate index = new IndexUpdate(keys, key, set);
         long added = 0;
         for (Bytes member : members) {
-            if (keys.field(key, set, member) == null) {
-                keys.putField(key, set, member, Bytes.EMPTY);
+            if (keys.elements().field(key, set, member) == null) {
+                keys.elements().putField(key, set, member, Bytes.EMPTY);
                 index.added(member);
                 added++;
             }
@@ -293,7 +293,7 @@ public final class Sets {
         long removed = 0;
         for (Bytes member : members) {
             if (has(key, set, member)) {
-                keys.removeField(key, set, member);
+                keys.elements().removeField(key, set, member);
                 index.removed(member);
                 removed++;
                 elements.checkTaken(removed);
@@ -374,18 +374,21 @@ public final class Sets {
             if (set == null) {
                 continue;
             }
-            keys.visitFields(
-                    from.get(own),
-                    set,
-                    Bytes.EMPTY,
-                    (member, _) -> {
-                        int others = 0;
-                        for (int j = isUnion ? 0 : 1; j < (isUnion ? own : from.size()); j++) {
-                            others += has(from.get(j), sets.get(j), member) ? 1 : 0;
-                        }
-                        return others != (isIntersection ? from.size() - 1 : 0)
-                                || visitor.member(member);
-                    });
+            keys.elements()
+                    .visitFields(
+                            from.get(own),
+                            set,
+                            Bytes.EMPTY,
+                            (member, _) -> {
+                                int others = 0;
+                                for (int j = isUnion ? 0 : 1;
+                                        j < (isUnion ? own : from.size());
+                                        j++) {
+                                    others += has(from.get(j), sets.get(j), member) ? 1 : 0;
+                                }
+                                return others != (isIntersection ? from.size() - 1 : 0)
+                                        || visitor.member(member);
+                            });
         }
     }
 
@@ -401,12 +404,15 @@ public final class Sets {
         }
         sources.sort(Comparator.comparingLong(source -> source.set().fields()));
         Source smallest = sources.removeFirst();
-        keys.visitFields(
-                smallest.key(),
-                smallest.set(),
-                Bytes.EMPTY,
-                (member, _) ->
-                        !sources.stream().allMatch(other -> has(other.key(), other.set(), member))
-                                || visitor.member(member));
+        keys.elements()
+                .visitFields(
+                        smallest.key(),
+                        smallest.set(),
+                        Bytes.EMPTY,
+                        (member, _) ->
+                                !sources.stream()
+                                                .allMatch(other ->
+                                                        has(other.key(), other.set(), member))
+                                        || visitor.member(member));
     }
 }

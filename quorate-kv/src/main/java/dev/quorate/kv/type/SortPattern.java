@@ -70,7 +70,9 @@ final class SortPattern {
         if (arrow == text.length()) {
             return cell.isCollection() ? null : cell.value();
         }
-        return cell.isHash() ? keys.field(key, cell, bytes(text.substring(arrow + 2))) : null;
+        return cell.isHash()
+                ? keys.elements().field(key, cell, bytes(text.substring(arrow + 2)))
+                : null;
     }
 
     private static String chars(Bytes bytes) {

@@ -87,11 +87,12 @@ final class SortedSetChange {
                 set = own;
             }
             if (old != null) {
-                keys.removeField(key, own.byScore(), ScoreOrder.name(old, member));
+                keys.elements().removeField(key, own.byScore(), ScoreOrder.name(old, member));
                 index(own).removed(ScoreOrder.name(old, member));
             }
-            keys.putField(key, own, member, ScoreOrder.score(score));
-            keys.putField(key, own.byScore(), ScoreOrder.name(score, member), Bytes.EMPTY);
+            keys.elements().putField(key, own, member, ScoreOrder.score(score));
+            keys.elements()
+                    .putField(key, own.byScore(), ScoreOrder.name(score, member), Bytes.EMPTY);
             index(own).added(ScoreOrder.name(score, member));
             added += old == null ? 1 : 0;
             changed += old == null ? 0 : 1;
@@ -102,8 +103,8 @@ final class SortedSetChange {
     void remove(Bytes member) {
         Double old = SortedSets.score(keys, key, set, member);
         if (old != null && set != null) {
-            keys.removeField(key, set, member);
-            keys.removeField(key, set.byScore(), ScoreOrder.name(old, member));
+            keys.elements().removeField(key, set, member);
+            keys.elements().removeField(key, set.byScore(), ScoreOrder.name(old, member));
             index(set).removed(ScoreOrder.name(old, member));
             removed++;
             elements.checkTaken(removed);

@@ -444,7 +444,7 @@ public final class SortedSets {
     }
 
     static @Nullable Double score(Keyspace keys, Bytes key, @Nullable Cell set, Bytes member) {
-        Bytes score = set == null ? null : keys.field(key, set, member);
+        Bytes score = set == null ? null : keys.elements().field(key, set, member);
         return score == null ? null : ScoreOrder.scoreOf(score);
     }
 

@@ -125,14 +125,18 @@ final class Sorting {
         Elements.Collected found = new Elements.Collected(keys.semantics());
         switch (cell.kind()) {
             case Cell.LIST ->
-                    keys.visitFields(key, cell, Bytes.EMPTY, (_, value) -> found.add(value));
-            case Cell.SET -> keys.visitFields(key, cell, Bytes.EMPTY, (name, _) -> found.add(name));
+                    keys.elements()
+                            .visitFields(key, cell, Bytes.EMPTY, (_, value) -> found.add(value));
+            case Cell.SET ->
+                    keys.elements()
+                            .visitFields(key, cell, Bytes.EMPTY, (name, _) -> found.add(name));
             case Cell.SORTED_SET ->
-                    keys.visitFields(
-                            key,
-                            cell.byScore(),
-                            Bytes.EMPTY,
-                            (name, _) -> found.add(ScoreOrder.parse(name).member()));
+                    keys.elements()
+                            .visitFields(
+                                    key,
+                                    cell.byScore(),
+                                    Bytes.EMPTY,
+                                    (name, _) -> found.add(ScoreOrder.parse(name).member()));
             default -> throw Elements.wrongType();
         }
         return found.items;

@@ -102,39 +102,42 @@ final class StreamRows {
     }
 
     @Nullable Bytes get(Bytes name) {
-        return keys.field(key, cell, name);
+        return keys.elements().field(key, cell, name);
     }
 
     void put(Bytes name, Bytes value) {
-        keys.putField(key, cell, name, value);
+        keys.elements().putField(key, cell, name, value);
     }
 
     void remove(Bytes name) {
-        keys.removeField(key, cell, name);
+        keys.elements().removeField(key, cell, name);
     }
 
     /// Leaves all elements whose names begin with `prefix` to be removed later.
     void removeLater(Bytes prefix) {
-        keys.removeFieldsLater(key, cell, prefix);
+        keys.elements().removeFieldsLater(key, cell, prefix);
     }
 
-    /// Visits the elements in `[from, end)`, as [Keyspace#visitFields].
+    /// Visits the elements in `[from, end)`, as [dev.quorate.kv.keyspace.ElementRows#visitFields].
     void visit(Bytes from, Bytes end, Keyspace.KeyVisitor visitor) {
-        keys.visitFields(
-                key,
-                cell,
-                from,
-                (name, value) -> Bytes.compareUnsigned(name, end) < 0 && visitor.key(name, value));
+        keys.elements()
+                .visitFields(
+                        key,
+                        cell,
+                        from,
+                        (name, value) ->
+                                Bytes.compareUnsigned(name, end) < 0 && visitor.key(name, value));
     }
 
     /// As [#visit], from the last to the first.
     void visitBack(Bytes from, Bytes end, Keyspace.KeyVisitor visitor) {
-        keys.visitFieldsBack(
-                key,
-                cell,
-                end,
-                (name, value) ->
-                        Bytes.compareUnsigned(name, from) >= 0 && visitor.key(name, value));
+        keys.elements()
+                .visitFieldsBack(
+                        key,
+                        cell,
+                        end,
+                        (name, value) ->
+                                Bytes.compareUnsigned(name, from) >= 0 && visitor.key(name, value));
     }
 
     /// Visits entries in the order of their names.

@@ -41,7 +41,9 @@ public final class IndexUpdate {
         this.keys = keys;
         this.key = key;
         this.cell = cell;
-        this.index = new RankIndex(cell, name -> keys.uncountedField(key, cell.index(), name));
+        this.index =
+                new RankIndex(
+                        cell, name -> keys.elements().uncountedField(key, cell.index(), name));
     }
 
     /// A row under [Cell#ordered] is new.
@@ -78,7 +80,7 @@ public final class IndexUpdate {
         }
         if (size <= RankIndex.UNINDEXED_MAX) {
             drop(index.top);
-            keys.removeField(key, cell.index(), RankIndex.HEAD);
+            keys.elements().removeField(key, cell.index(), RankIndex.HEAD);
             return;
         }
         Bytes head = index.head();
@@ -93,7 +95,7 @@ public final class IndexUpdate {
             write(index.top);
         }
         if (!index.head().equals(head)) {
-            keys.putField(key, cell.index(), RankIndex.HEAD, index.head());
+            keys.elements().putField(key, cell.index(), RankIndex.HEAD, index.head());
         }
     }
 
@@ -176,7 +178,7 @@ public final class IndexUpdate {
     private List<Part> dividedBucket(Part bucket, Bytes from, boolean isLast) {
         Division division = new Division(bucket);
         if (bucket.count >= BUCKET_MAX) {
-            keys.visitAllFields(key, cell.ordered(), from, division);
+            keys.elements().visitAllFields(key, cell.ordered(), from, division);
         }
         if (isLast) {
             index.hasBacklog =
@@ -237,13 +239,15 @@ public final class IndexUpdate {
             return;
         }
         if (node.hasNewShape) {
-            keys.putField(key, cell.index(), IndexNode.shapeName(node.number), node.shape());
+            keys.elements()
+                    .putField(key, cell.index(), IndexNode.shapeName(node.number), node.shape());
         }
         if (node.hasNewCounts) {
             // one step, so that scripts can write about as many elements as without an index
             keys.work().add(1);
-            keys.putUncountedField(
-                    key, cell.index(), IndexNode.countsName(node.number), node.counts());
+            keys.elements()
+                    .putUncountedField(
+                            key, cell.index(), IndexNode.countsName(node.number), node.counts());
         }
         node.parts.forEach(this::write);
     }
@@ -257,7 +261,7 @@ public final class IndexUpdate {
     }
 
     private void removeRows(IndexNode node) {
-        keys.removeField(key, cell.index(), IndexNode.shapeName(node.number));
-        keys.removeField(key, cell.index(), IndexNode.countsName(node.number));
+        keys.elements().removeField(key, cell.index(), IndexNode.shapeName(node.number));
+        keys.elements().removeField(key, cell.index(), IndexNode.countsName(node.number));
     }
 }

@@ -34,6 +34,7 @@ public final class Keyspace {
     private final KeyChanges changes;
     private final List<RowObserver> observers = new ArrayList<>();
     private final FieldChanges fields;
+    private final ElementRows elements;
     private final Work work = new Work();
     private final CollectionStamps stamps = new CollectionStamps();
     private final ExpiryIndex expiries;
@@ -86,6 +87,7 @@ public final class Keyspace {
         this.engine = engine;
         this.rows = rows;
         this.fields = new FieldChanges(engine);
+        this.elements = new ElementRows(this, rows, fields, work);
         this.status = storedStatus();
         this.kept = new KeptRows(engine, rows, () -> pending);
         this.expiries = new ExpiryIndex(engine, rows);
@@ -232,7 +234,7 @@ public final class Keyspace {
                 && old != null
                 && old.isCollection()
                 && !(cell.isCollection() && cell.stamp() == old.stamp())) {
-            leaveFields(key, old);
+            elements.leaveFields(key, old);
         }
         Bytes row = dataRow(key);
         Bytes content = cell.encode();
@@ -419,7 +421,7 @@ public final class Keyspace {
         watched.changed(key, entryMicros);
         expiries.remove(key, old, pending);
         if (old.isCollection() && cause == Cause.COMMAND) {
-            leaveFields(key, old);
+            elements.leaveFields(key, old);
         }
         Bytes row = dataRow(key);
         work.write(row, 0);
@@ -468,46 +470,9 @@ public final class Keyspace {
         remove(from, Cause.RENAME);
     }
 
-    /// The value of a field; null if there is none.
-    public @Nullable Bytes field(Bytes key, Cell hash, Bytes name) {
-        Bytes value = fields.get(fieldRow(key, hash, name));
-        work.row(value == null ? 0 : value.length());
-        return value;
-    }
-
-    /// Like [#field], without the steps.
-    @Nullable Bytes uncountedField(Bytes key, Cell hash, Bytes name) {
-        return fields.get(fieldRow(key, hash, name));
-    }
-
-    /// Like [#putField], without the steps.
-    void putUncountedField(Bytes key, Cell hash, Bytes name, Bytes value) {
-        Bytes row = fieldRow(key, hash, name);
-        work.keep(row, value.length());
-        setRow(row, value);
-    }
-
-    /// Sets a field. The caller also puts the hash, with the new number of fields.
-    public void putField(Bytes key, Cell hash, Bytes name, Bytes value) {
-        change(fieldRow(key, hash, name), value);
-    }
-
-    /// Removes a field, as [#putField].
-    public void removeField(Bytes key, Cell hash, Bytes name) {
-        change(fieldRow(key, hash, name), null);
-    }
-
-    /// An element under a timestamp that no collection has; null if there is none. Not counted as
-    /// [Work], so that a cache may save the read.
-    public @Nullable Bytes reservedField(int vshard, long stamp, Bytes name) {
-        return fields.get(rows.field(vshard, stamp, name));
-    }
-
-    /// Sets such an element.
-    ///
-    /// @param value null to remove it
-    public void putReservedField(int vshard, long stamp, Bytes name, @Nullable Bytes value) {
-        change(rows.field(vshard, stamp, name), value);
+    /// The elements of collections.
+    public ElementRows elements() {
+        return elements;
     }
 
     /// Changes a row of a vShard that is no data row.
@@ -516,80 +481,13 @@ public final class Keyspace {
         setRow(row, value);
     }
 
-    private void setRow(Bytes row, @Nullable Bytes value) {
+    void setRow(Bytes row, @Nullable Bytes value) {
         if (value == null) {
             pending.remove(row);
         } else {
             pending.put(row, value);
         }
         fields.set(row, value);
-    }
-
-    private Bytes fieldRow(Bytes key, Cell hash, Bytes name) {
-        return rows.field(KeySlot.vshardOf(key.toByteArray()).value(), hash.stamp(), name);
-    }
-
-    /// Visits the fields of a hash, by name. The visitor must not change any.
-    ///
-    /// @param from the first name, if it exists
-    /// @throws RefusedWrite if the entry has no steps left; a command visits before it changes
-    public void visitFields(Bytes key, Cell hash, Bytes from, KeyVisitor visitor) {
-        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
-        fields.scan(
-                rows.field(vshard, hash.stamp(), from),
-                rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
-                (row, value) -> visit(row, value, visitor));
-    }
-
-    /// Visits all fields of a hash without the limits of [Work].
-    public void visitAllFields(Bytes key, Cell hash, KeyVisitor visitor) {
-        visitAllFields(key, hash, Bytes.EMPTY, visitor);
-    }
-
-    /// The same from a name on.
-    void visitAllFields(Bytes key, Cell hash, Bytes from, KeyVisitor visitor) {
-        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
-        fields.scan(
-                rows.field(vshard, hash.stamp(), from),
-                rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY),
-                (row, value) -> visitor.key(Rows.nameOfField(row), value));
-    }
-
-    /// Like [#visitFields], from the last name before `before` to the first.
-    ///
-    /// @param before null to begin with the last name
-    public void visitFieldsBack(Bytes key, Cell hash, @Nullable Bytes before, KeyVisitor visitor) {
-        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
-        fields.scanBack(
-                rows.field(vshard, hash.stamp(), Bytes.EMPTY),
-                before == null
-                        ? rows.field(vshard, hash.stamp() + 1, Bytes.EMPTY)
-                        : rows.field(vshard, hash.stamp(), before),
-                (row, value) -> visit(row, value, visitor));
-    }
-
-    private boolean visit(Bytes row, Bytes value, KeyVisitor visitor) {
-        work.nextRow(row.length() + value.length());
-        return visitor.key(Rows.nameOfField(row), value);
-    }
-
-    /// Leaves the fields of a removed hash to [#sweepFields]: there may be very many.
-    private void leaveFields(Bytes key, Cell hash) {
-        removeFieldsLater(key, hash, Bytes.EMPTY);
-        if (hash.kind() == Cell.SORTED_SET) {
-            removeFieldsLater(key, hash.byScore(), Bytes.EMPTY);
-        }
-        // a transaction would need a round trip to find out whether there is an index
-        if (hash.mayHaveIndex()
-                && (held != null || uncountedField(key, hash.index(), RankIndex.HEAD) != null)) {
-            removeFieldsLater(key, hash.index(), Bytes.EMPTY);
-        }
-    }
-
-    /// Leaves the fields whose names begin with `start` to [#sweepFields].
-    public void removeFieldsLater(Bytes key, Cell hash, Bytes start) {
-        int vshard = KeySlot.vshardOf(key.toByteArray()).value();
-        removeLater(rows.remains(vshard, hash.stamp(), start));
     }
 
     void removeLater(Bytes mark) {

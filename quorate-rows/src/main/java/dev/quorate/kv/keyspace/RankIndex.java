@@ -59,7 +59,7 @@ public final class RankIndex {
         return new RankIndex(
                 cell,
                 name -> {
-                    Bytes row = keys.uncountedField(key, cell.index(), name);
+                    Bytes row = keys.elements().uncountedField(key, cell.index(), name);
                     keys.work().bytes(row == null ? 0 : row.length());
                     return row;
                 });

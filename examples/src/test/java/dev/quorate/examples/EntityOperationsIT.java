@@ -139,7 +139,8 @@ class EntityOperationsIT {
         assertThatThrownBy(() ->
                         Quorate.startSingle(directory.resolve("heap"), Entities.of(books.entity()))
                                 .close())
-                .isInstanceOf(StartRefused.class);
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("has the states of services", "ServiceAdapter");
         try (Quorate node =
                         Quorate.startSingle(
                                 directory.resolve("disk"), Entities.of(books.entity()));

@@ -27,8 +27,13 @@ import dev.quorate.message.Write;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.service.Since;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -80,6 +85,15 @@ class EntityMachineTest {
                             Page.class,
                             (list, page) ->
                                     list.range(ROWS).after(page.after()).limit(100).values());
+    private static final Entity<Boolean> ALARM =
+            Entity.of("t", false)
+                    .onTimer(one -> one.set(true))
+                    .onWrite(
+                            Touch.class,
+                            (one, _) -> {
+                                one.wakeAt(one.time());
+                                return 0L;
+                            });
 
     @TempDir private Path directory;
     private Engine real;
@@ -213,6 +227,54 @@ class EntityMachineTest {
     }
 
     @Test
+    void noTimerFiresDuringThePauseOfABackup() {
+        startTimer();
+        keep(new ShardRow(new VShardId(0), ShardRow.State.PAUSED, 1, 1, 0, 1_000, 0));
+        assertThat(hasFiredAfterATick()).isFalse();
+        run(ALARM);
+        assertThat(machine.tickAtMicros()).isEqualTo(1_000);
+        micros = 998;
+        assertThat(hasFiredAfterATick()).isFalse();
+        assertThat(hasFiredAfterATick()).isTrue();
+    }
+
+    @Test
+    void noTimerFiresWhileAMoveAssumesThatItsVShardIsUnchanged() {
+        startTimer();
+        VShardId vshard = KeySlot.vshardOf(Bytes.utf8("a").toByteArray());
+        Bytes mark = keep(new ShardRow(vshard, ShardRow.State.UNCHANGED, 1, index, 0, 0, 0));
+        assertThat(hasFiredAfterATick()).isFalse();
+        run(ALARM);
+        assertThat(hasFiredAfterATick()).isFalse();
+        assertThat(hasFiredAfterATick(mark)).isTrue();
+    }
+
+    private void startTimer() {
+        run(ALARM);
+        write("a", new Touch(0), null);
+    }
+
+    private Bytes keep(ShardRow row) {
+        machine.apply(List.of(new Command(++index, ++micros, Bytes.EMPTY, row.name(), List.of())));
+        return row.name();
+    }
+
+    private boolean hasFiredAfterATick(Bytes... forgotten) {
+        machine.apply(
+                List.of(new Command(++index, ++micros, Bytes.EMPTY, null, List.of(forgotten))));
+        return machine.inspect("t", "a", micros).get().equals(true);
+    }
+
+    /// Their header is that of cluster version 4, whose programs know no rows of entities.
+    @Test
+    void theRowsThatATransactionCommitsNeedTheClusterVersionOfEntities() {
+        run(LIST);
+        assertThat(transact("a"))
+                .map(write -> Entities.of(LIST).inMemory().versionOf(write.content()))
+                .containsOnly(ClusterFeature.ENTITIES.since());
+    }
+
+    @Test
     void anIdempotencyKeyKeepsItsResultAndItsMessageUntilItExpires() {
         run(LIST);
         EntityRequest.Once once = new EntityRequest.Once("id", 1_000);
@@ -276,7 +338,7 @@ class EntityMachineTest {
     }
 
     /// Runs a write as a coordinator does, and counts its queries, their replies, and its commit.
-    private void transact(String key) {
+    private List<SlotBytes> transact(String key) {
         SlotAccess access =
                 proxy(
                         SlotAccess.class,
@@ -294,6 +356,8 @@ class EntityMachineTest {
                                 EntityRequest.Call.of(type.type(), key, new Touch(700), null),
                                 _ -> {}))
                 .isInstanceOf(EntityResult.Value.class);
-        copy.writes().forEach(write -> bytesSent += write.content().length());
+        List<SlotBytes> writes = copy.writes();
+        writes.forEach(write -> bytesSent += write.content().length());
+        return writes;
     }
 }

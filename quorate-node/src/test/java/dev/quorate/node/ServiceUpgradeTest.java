@@ -3,6 +3,10 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
@@ -12,9 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// A rolling upgrade of an application whose command gets a new component.
 @Tag("full")
@@ -92,7 +98,7 @@ class ServiceUpgradeTest {
 
             // a node that returns to the old program reports it, and holds no request back
             trio.stop(3);
-            trio.hosting(Services.of(OLD)).begin(3);
+            restartTooLate(trio);
             Trio.patiently()
                     .until(() ->
                             trio.node(3)
@@ -100,6 +106,23 @@ class ServiceUpgradeTest {
                                     .toString()
                                     .contains("start it with the newer program"));
             assertThat(client.write("k", new PayWithFee(0, 1))).isEqualTo(107);
+        }
+    }
+
+    /// Waits for the cause in the log, without asking the node for its status.
+    private static void restartTooLate(Trio trio) throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(ServiceUpgrade.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            trio.hosting(Services.of(OLD)).begin(3);
+            Trio.patiently().until(() -> !log.list.isEmpty());
+            assertThat(log.list.getFirst().getFormattedMessage())
+                    .contains("version 2 of service pay");
+        } finally {
+            logger.detachAppender(log);
         }
     }
 

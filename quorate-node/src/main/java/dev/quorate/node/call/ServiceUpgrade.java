@@ -26,13 +26,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Announces this node's services and their versions, and holds a request back until all nodes have
 /// what it needs. [ServiceVersions] decides. Thread-safe.
 public final class ServiceUpgrade implements ClientNode.Versions {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceUpgrade.class);
     private static final long POLL_NANOS = 20_000_000;
     private static final long REFUSED_PAUSE_NANOS = 5_000_000_000L;
     private static final Duration PROPOSAL = Duration.ofSeconds(2);
@@ -54,6 +58,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
 
     // versions whose first use is not recorded yet, by service
     private final Map<String, Integer> wanted = new TreeMap<>();
+    private final AtomicBoolean isTroubleLogged = new AtomicBoolean();
     private boolean isPolling;
     private boolean isProposing;
     private long proposeAtNanos;
@@ -102,14 +107,19 @@ public final class ServiceUpgrade implements ClientNode.Versions {
                 || announcements(view).isEmpty();
     }
 
-    /// Why this node cannot apply the commands of others; empty if it can.
+    /// Why this node cannot apply the commands of others; empty if it can. Logs it the first time.
     public String trouble() {
         ServiceVersions versions = new ServiceVersions(zero.view());
         for (Map.Entry<String, Integer> service : hosted.entrySet()) {
             int active = versions.active(service.getKey());
             if (active > service.getValue()) {
-                return "the cluster uses version %d of %s, and this node has version %d: start it with the newer program"
-                        .formatted(active, noun + service.getKey(), service.getValue());
+                String trouble =
+                        "the cluster uses version %d of %s, and this node has version %d: start it with the newer program"
+                                .formatted(active, noun + service.getKey(), service.getValue());
+                if (!isTroubleLogged.getAndSet(true)) {
+                    LOG.error("This node's program is too old: {}", trouble);
+                }
+                return trouble;
             }
         }
         return "";

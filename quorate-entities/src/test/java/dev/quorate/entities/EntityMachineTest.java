@@ -24,8 +24,15 @@ import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.TransactionCalls;
 import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.node.transaction.Workspace;
 import dev.quorate.service.Since;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.SlotBytes;
@@ -33,12 +40,15 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -274,6 +284,44 @@ class EntityMachineTest {
                 .containsOnly(ClusterFeature.ENTITIES.since());
     }
 
+    /// Beside Redis, such commands pass in version 4, so the coordinator must refuse.
+    @Test
+    void aTransactionCannotUseEntitiesInAnOlderCluster() {
+        run(LIST);
+        assertThat(touchInCluster(ClusterFeature.ENTITIES.since())).isEqualTo(1);
+        assertThatThrownBy(() -> touchInCluster(ClusterFeature.ENTITIES.since() - 1))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("entities need cluster version 5");
+    }
+
+    private long touchInCluster(int version) {
+        TransactionRunner runner =
+                new TransactionRunner() {
+                    @Override
+                    public <W extends Workspace, R> CompletableFuture<R> run(
+                            TransactionJob<W, R> job) {
+                        return CompletableFuture.completedFuture(job.workspace().apply(access()))
+                                .thenApply(job.body());
+                    }
+                };
+        ClientNode node =
+                new ClientNode(
+                        new NodeId(1),
+                        runner,
+                        Scheduler.system(),
+                        _ -> null,
+                        Entities.of(LIST).inMemory(),
+                        ClientNode.Versions.ALL,
+                        _ -> null,
+                        () -> version,
+                        UserCode.UNREPORTED);
+        return new TransactionCalls(node)
+                .run(
+                        List.of(Bytes.utf8("a").toByteArray()),
+                        tx -> tx.ask(LIST, "a", new Touch(0)),
+                        Duration.ofMinutes(1));
+    }
+
     @Test
     void anIdempotencyKeyKeepsItsResultAndItsMessageUntilItExpires() {
         run(LIST);
@@ -337,20 +385,22 @@ class EntityMachineTest {
         assertThat(bytesSent).isBetween(100L, 512L);
     }
 
+    private SlotAccess access() {
+        return proxy(
+                SlotAccess.class,
+                (_, method, arguments) -> {
+                    if (method.getReturnType() == long.class) {
+                        return ++micros;
+                    }
+                    Bytes reply = query((Bytes) arguments[1]);
+                    bytesSent += (long) ((Bytes) arguments[1]).length() + reply.length();
+                    return reply;
+                });
+    }
+
     /// Runs a write as a coordinator does, and counts its queries, their replies, and its commit.
     private List<SlotBytes> transact(String key) {
-        SlotAccess access =
-                proxy(
-                        SlotAccess.class,
-                        (_, method, arguments) -> {
-                            if (method.getReturnType() == long.class) {
-                                return ++micros;
-                            }
-                            Bytes reply = query((Bytes) arguments[1]);
-                            bytesSent += (long) ((Bytes) arguments[1]).length() + reply.length();
-                            return reply;
-                        });
-        EntityHost.Copy copy = Entities.of(type).inMemory().copy(access, UserCode.UNREPORTED);
+        EntityHost.Copy copy = Entities.of(type).inMemory().copy(access(), UserCode.UNREPORTED);
         assertThat(
                         copy.execute(
                                 EntityRequest.Call.of(type.type(), key, new Touch(700), null),

@@ -433,9 +433,9 @@
                 <include>dev/quorate/check/*.java</include>
                 <include>dev/quorate/core/*.java</include>
                 <include>dev/quorate/entities/*.java</include>
-              <include>dev/quorate/entity/*.java</include>
-              <include>dev/quorate/message/*.java</include>
-              <include>dev/quorate/kv/*.java</include>
+                <include>dev/quorate/entity/*.java</include>
+                <include>dev/quorate/kv/*.java</include>
+                <include>dev/quorate/message/*.java</include>
                 <include>dev/quorate/metadata/*.java</include>
                 <include>dev/quorate/node/*.java</include>
                 <include>dev/quorate/node/config/*.java</include>
@@ -452,6 +452,7 @@
                 <include>dev/quorate/types/*.java</include>
                 <include>dev/quorate/app/AdminInterface.java</include>
                 <include>dev/quorate/kv/command/KeyChange.java</include>
+                <include>dev/quorate/kvsim/EntitySimulation.java</include>
               </sourceFileIncludes>
               <!-- the module's own jar, for the classes whose sources are left out -->
               <additionalDependencies>

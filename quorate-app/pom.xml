@@ -265,6 +265,14 @@
           <artifactId>quorate-query</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>quorate-kv-sim</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId></exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
     </profile>
     <profile>

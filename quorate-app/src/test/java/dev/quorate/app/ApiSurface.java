@@ -37,6 +37,7 @@ final class ApiSurface {
                     "app.AdminInterface",
                     "kv.KeyWatch",
                     "kv.KvStateMachines",
+                    "kvsim.EntitySimulation",
                     "node.directory.StartRefused",
                     "sim.TestCluster",
                     "sim.OperationContract",

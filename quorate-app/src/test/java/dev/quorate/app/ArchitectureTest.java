@@ -286,7 +286,7 @@ class ArchitectureTest {
                 .map(directory -> directory.replace('/', '.'))
                 .hasSameElementsAs(expected);
         // these jars have no descriptor
-        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|entities|app)\\b.*"));
+        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
     }
 

@@ -140,7 +140,7 @@ class EntityOperationsIT {
                         Quorate.startSingle(directory.resolve("heap"), Entities.of(books.entity()))
                                 .close())
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContainingAll("has the states of services", "ServiceAdapter");
+                .hasMessageContaining("a command of another program");
         try (Quorate node =
                         Quorate.startSingle(
                                 directory.resolve("disk"), Entities.of(books.entity()));

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.LogTime;
 import dev.quorate.kvsim.EntitySimulation.Client;
 import dev.quorate.kvsim.ScriptedEntity.Ending;
@@ -12,8 +13,11 @@ import dev.quorate.kvsim.ScriptedEntity.Run;
 import dev.quorate.kvsim.ScriptedEntity.Seen;
 import dev.quorate.message.Refusal;
 import dev.quorate.node.Watch;
+import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +48,12 @@ final class EntityClients {
     private final List<Object> watched = new ArrayList<>();
     private BooleanSupplier isWatching = () -> false;
 
+    /// The sum of all balances; 0 unless a recovery has lost a part of a transfer.
+    private long total;
+
+    /// Whether a recovery runs the handlers on scratch copies.
+    boolean isReplaying;
+
     EntityClients(SimCluster cluster) {
         this.cluster = cluster;
         random = cluster.random();
@@ -51,13 +61,22 @@ final class EntityClients {
         // bodies have threads of their own, and may be discarded
         Thread replicas = Thread.currentThread();
         type =
-                ScriptedEntity.TYPE.onTimer(entity -> {
-                    if (replicas.equals(Thread.currentThread())) {
-                        history(entity.key())
-                                .fired(entity.get().due(), LogTime.micros(entity.time()));
-                    }
-                    ScriptedEntity.fire(entity);
-                });
+                ScriptedEntity.type(this::execute)
+                        .onTimer(entity -> {
+                            if (replicas.equals(Thread.currentThread()) && !isReplaying) {
+                                history(entity.key())
+                                        .fired(entity.get().due(), LogTime.micros(entity.time()));
+                            }
+                            ScriptedEntity.fire(entity);
+                        });
+    }
+
+    private Seen execute(EntityHandle<ScriptedEntity.Value> entity, Run run) {
+        Seen seen = ScriptedEntity.run(entity, run);
+        if (isReplaying) {
+            history(entity.key()).replayed(run, seen);
+        }
+        return seen;
     }
 
     private EntityHistory history(String key) {
@@ -110,6 +129,29 @@ final class EntityClients {
         }
     }
 
+    /// A write outside of transactions, which a recovery keeps or loses as a whole.
+    void nextWrite(SimEntities program, Client client) {
+        String key = random.pick(KEYS);
+        write(program, key, run -> client.ask(type, key, run));
+    }
+
+    /// Tells the histories what a recovery promises for their vShards.
+    void recovered(RecoveryDecision decision) {
+        histories.forEach((key, history) ->
+                history.recovered(
+                        decision.vshards()
+                                .get(KeySlot.vshardOf(Bytes.utf8(key).toByteArray()).value())
+                                .certainMicros()));
+    }
+
+    /// Adds the whole state of each entity to its history, as the reply of an empty write.
+    void touchAll(Client client) {
+        Run empty = new Run(List.of(), Ending.RETURN);
+        Map<String, Seen> all = each(key -> client.ask(type, key, empty));
+        all.forEach((key, seen) -> history(key).written(empty, seen, /* isAlone= */ true));
+        total = all.values().stream().mapToLong(Seen::balance).sum();
+    }
+
     private static Map<String, Seen> each(Function<String, Seen> read) {
         Map<String, Seen> all = new TreeMap<>();
         KEYS.forEach(key -> all.put(key, read.apply(key)));
@@ -124,7 +166,7 @@ final class EntityClients {
     }
 
     private void requireTotal(String what, Map<String, Seen> all) {
-        if (all.values().stream().mapToLong(Seen::balance).sum() != 0) {
+        if (all.values().stream().mapToLong(Seen::balance).sum() != total) {
             throw cluster.unsafe(what + " has a part of a transfer: " + all);
         }
     }
@@ -217,6 +259,9 @@ final class EntityClients {
 
     /// Checks the end of a run, after all timers.
     void check(SimEntities program) {
+        if (histories.values().stream().mapToInt(EntityHistory::resolveRecovery).sum() > 0) {
+            program.count("recoveries with lost writes");
+        }
         program.run(client ->
                 histories.forEach((key, history) -> history.check(client.ask(type, key, LOOK))));
         List<Object> expected = history(KEYS.getFirst()).events();

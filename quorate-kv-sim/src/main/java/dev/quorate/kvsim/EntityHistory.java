@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -20,6 +21,12 @@ final class EntityHistory {
     private final List<Executed> refusals = new ArrayList<>();
     private final List<Observed> reads = new ArrayList<>();
     private final Map<Long, Long> firings = new HashMap<>();
+
+    /// The times of the writes that a recovery may have lost.
+    private final TreeSet<Long> doubtful = new TreeSet<>();
+
+    /// A recovery may commit entries of a deposed leader, which no client has seen.
+    private final TreeMap<Long, Executed> replayed = new TreeMap<>();
 
     /// @param isAlone whether it was no part of a transaction, which commits after its time
     private record Executed(Run run, Seen seen, boolean isAlone) {}
@@ -60,6 +67,56 @@ final class EntityHistory {
     /// A replica fires a timer. Replicas and replays must agree on the entry.
     void fired(long dueMicros, long micros) {
         firings.merge(dueMicros, micros, (first, next) -> first.equals(next) ? first : 0);
+    }
+
+    /// A recovery executes an entry of a survivor's log.
+    void replayed(Run run, Seen seen) {
+        replayed.put(seen.micros(), new Executed(run, seen, /* isAlone= */ true));
+    }
+
+    /// A recovery promises only what happened up to a time. A timer whose firing is lost fires
+    /// again.
+    void recovered(long certainMicros) {
+        doubtful.addAll(writes.tailMap(certainMicros, false).keySet());
+        // a script that misuses its handle has the time 0
+        replayed.headMap(certainMicros, true).clear();
+        refusals.removeIf(one -> one.seen().micros() > certainMicros);
+        reads.removeIf(one -> one.seen().micros() > certainMicros);
+        firings.values().removeIf(micros -> micros > certainMicros);
+    }
+
+    /// Finds what a recovery has kept: the first of the doubtful writes, and the first of those
+    /// that it has replayed and no client has seen.
+    ///
+    /// @return the number of acknowledged writes that it has lost
+    int resolveRecovery() {
+        if (doubtful.isEmpty() && replayed.isEmpty()) {
+            return 0;
+        }
+        replayed.keySet().removeAll(writes.keySet());
+        for (int lost = 0; lost <= doubtful.size(); lost++) {
+            for (int added = 0; added <= replayed.size(); added++) {
+                TreeMap<Long, Executed> kept = new TreeMap<>(writes);
+                doubtful.reversed().stream().limit(lost).forEach(kept::remove);
+                replayed.values().stream()
+                        .limit(added)
+                        .forEach(one -> kept.put(one.seen().micros(), one));
+                EntityModel model = new EntityModel();
+                if (kept.values().stream()
+                        .allMatch(one ->
+                                one.seen()
+                                        .equals(
+                                                model.apply(
+                                                        one.run().steps(), one.seen().micros())))) {
+                    writes.clear();
+                    writes.putAll(kept);
+                    return lost;
+                }
+            }
+        }
+        throw cluster.unsafe(
+                "entity %s: no recovery that may lose %s and add %s explains %s"
+                        .formatted(key, doubtful, replayed.values(), writes.values()));
     }
 
     /// The model after the writes up to a time.

@@ -5,11 +5,13 @@ import dev.quorate.metadata.GroupInfo;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +30,18 @@ public enum EntityScenario implements CountingScenario {
     ENTITIES_RESTORE,
 
     /// Nodes are upgraded to a newer program, and rolled back.
-    ENTITIES_ROLLOUT;
+    ENTITIES_ROLLOUT,
+
+    /// A majority is lost, and `quorate recover` replays the handlers on survivors that may lag.
+    ENTITIES_RECOVER,
+
+    /// The backup of a service with timers is restored into a new cluster that hosts its adapter.
+    ENTITIES_ADAPTER {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return AdaptedLists.play(cluster);
+        }
+    };
 
     @Override
     public String label() {
@@ -47,16 +60,20 @@ public enum EntityScenario implements CountingScenario {
                                 : after,
                         after);
         try {
+            if (this == ENTITIES_RECOVER) {
+                recover(program, clients);
+                return program.counts;
+            }
             program.start(StoreScenario.STORE_CALM.config(program.random), 1);
             program.run(_ -> clients.watch(program));
-            switch (this) {
-                case ENTITIES -> {
-                    program.load(client -> clients.next(program, client, /* usesKeys= */ true));
-                    cluster.storm(1);
-                    check(program, clients);
-                }
-                case ENTITIES_RESTORE -> restore(program, clients);
-                case ENTITIES_ROLLOUT -> rollOut(program, clients);
+            if (this == ENTITIES_RESTORE) {
+                restore(program, clients);
+            } else if (this == ENTITIES_ROLLOUT) {
+                rollOut(program, clients);
+            } else {
+                program.load(client -> clients.next(program, client, /* usesKeys= */ true));
+                cluster.storm(1);
+                check(program, clients);
             }
             return program.counts;
         } finally {
@@ -65,6 +82,12 @@ public enum EntityScenario implements CountingScenario {
     }
 
     private static void check(SimEntities program, EntityClients clients) {
+        awaitTimers(program);
+        clients.check(program);
+    }
+
+    /// Ends faults and load, and waits until all timers have fired.
+    static void awaitTimers(SimEntities program) {
         program.settle();
         // only the results of idempotency keys remain; some replicas may have an earlier lower
         // bound
@@ -73,7 +96,6 @@ public enum EntityScenario implements CountingScenario {
         awaitMachines(
                 program, "all timers and sweeps", machine -> machine.tickAtMicros() > laterMicros);
         program.settle();
-        clients.check(program);
     }
 
     private static void awaitMachines(
@@ -105,6 +127,37 @@ public enum EntityScenario implements CountingScenario {
         program.rollOut();
         check(program, clients);
         program.run(evolving::check);
+    }
+
+    /// Transactions end before the disaster, since a recovery may keep a part of one.
+    private static void recover(SimEntities program, EntityClients clients) {
+        SimCluster cluster = program.cluster;
+        SimConfig sizes = StoreScenario.STORE_RECOVER.config(program.random);
+        // the lock requests of a snapshot need more room than these sizes may have
+        program.start(
+                new SimConfig(
+                        sizes.nodes(),
+                        sizes.groups(),
+                        sizes.replicas(),
+                        sizes.timing(),
+                        sizes.raftLimits(),
+                        StoreScenario.STORE_CALM.config(program.random).limits(),
+                        sizes.shell(),
+                        sizes.load()),
+                1);
+        program.load(client -> clients.next(program, client, /* usesKeys= */ true));
+        cluster.storm(0.4);
+        program.settle();
+        Disaster disaster = new Disaster(program);
+        program.loadWithoutMoves(client -> clients.nextWrite(program, client));
+        disaster.fallBehind();
+        cluster.simulation().run(Duration.ofMillis(program.random.nextInt(800)));
+        if (disaster.strike(new RecoveredEntities(program, clients))) {
+            program.run(clients::touchAll);
+            program.loadWithoutMoves(client -> clients.next(program, client, /* usesKeys= */ true));
+            cluster.simulation().run(Duration.ofMillis(300));
+            check(program, clients);
+        }
     }
 
     private static void restore(SimEntities program, EntityClients clients) {

@@ -39,7 +39,7 @@ class NumberLists implements ServiceState<Long, Long, List<Long>, SortedMap<Stri
                     in -> in.list().stream().map(NUMBER::decode).toList());
 
     /// One key in each vShard of the simulation.
-    private static final List<String> KEYS =
+    static final List<String> KEYS =
             CommandMix.VSHARDS.stream()
                     .map(vshard ->
                             IntStream.iterate(0, n -> n + 1)
@@ -69,6 +69,10 @@ class NumberLists implements ServiceState<Long, Long, List<Long>, SortedMap<Stri
     }
 
     static Services services(boolean isMovable) {
+        return Services.of(service(isMovable ? Movable::new : NumberLists::new));
+    }
+
+    static Service<Long, Long, List<Long>> service(Supplier<NumberLists> create) {
         Codec<SortedMap<String, List<Long>>> state =
                 new Fields<>(
                         (out, all) ->
@@ -80,9 +84,7 @@ class NumberLists implements ServiceState<Long, Long, List<Long>, SortedMap<Stri
                             }
                             return all;
                         });
-        Supplier<NumberLists> create = isMovable ? Movable::new : NumberLists::new;
-        return Services.of(
-                Service.of(NAME, create, new Service.Codecs<>(NUMBER, NUMBER, LIST, state)));
+        return Service.of(NAME, create, new Service.Codecs<>(NUMBER, NUMBER, LIST, state));
     }
 
     static Bytes request(VShardId vshard, long number) {
@@ -122,7 +124,7 @@ class NumberLists implements ServiceState<Long, Long, List<Long>, SortedMap<Stri
         saved.forEach((key, list) -> lists.put(key, new ArrayList<>(list)));
     }
 
-    private static final class Movable extends NumberLists
+    static class Movable extends NumberLists
             implements MovableState<Long, Long, List<Long>, SortedMap<String, List<Long>>> {
         @Override
         public Collection<String> keys() {

@@ -14,6 +14,7 @@ import dev.quorate.types.VShardId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the recovery of a service, and that a recovery without its classes decides the same or
@@ -23,7 +24,8 @@ record RecoveredService(SimService service) implements Disaster.Judge {
     public RecoveryDecision decide(Survivors survivors) {
         RecoveryDecision decision = Disaster.decide(survivors);
         try {
-            if (!Disaster.decide(new WithoutClasses(survivors)).equals(decision)) {
+            if (!Disaster.decide(new WithoutClasses(survivors, _ -> new OpaqueServices()))
+                    .equals(decision)) {
                 throw service.cluster.unsafe(
                         "the recovery decides differently without the classes of the service");
             }
@@ -48,7 +50,9 @@ record RecoveredService(SimService service) implements Disaster.Judge {
                 write -> vshard.equals(write.vshard()) && !found.contains(write.number()));
     }
 
-    private record WithoutClasses(Survivors real) implements Survivors {
+    /// The survivors as a program without the application's classes sees them.
+    record WithoutClasses(Survivors real, Function<GroupId, StateMachine> machines)
+            implements Survivors {
         @Override
         public StateMachine scratch(NodeId node, GroupId group) {
             ByteArrayOutputStream state = new ByteArrayOutputStream();
@@ -61,7 +65,7 @@ record RecoveredService(SimService service) implements Disaster.Judge {
 
         @Override
         public StateMachine blank(GroupId group) {
-            return new OpaqueServices();
+            return machines.apply(group);
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -22,14 +23,6 @@ import java.util.stream.LongStream;
 final class ScriptedEntity {
     static final List<Sorted<Long, Long>> LISTS =
             List.of(Sorted.of("a", Long.class, Long.class), Sorted.of("b", Long.class, Long.class));
-
-    /// Without its timer, whose handler reports to one run.
-    static final Entity<Value> TYPE =
-            Entity.of("scripted", Value.NEW)
-                    .with(LISTS.get(0))
-                    .with(LISTS.get(1))
-                    .onWrite(Run.class, ScriptedEntity::run)
-                    .onRead(Look.class, (entity, _) -> seen(entity, List.of()));
 
     /// @param due the time of the last timer that was set
     record Value(long balance, long fired, long due, Set<Long> tags) {
@@ -70,7 +63,18 @@ final class ScriptedEntity {
 
     private ScriptedEntity() {}
 
-    private static Seen run(EntityHandle<Value> entity, Run run) {
+    /// The type, without its timer. The caller provides the handlers that report to one run.
+    ///
+    /// @param writes calls [#run]
+    static Entity<Value> type(BiFunction<EntityHandle<Value>, Run, Seen> writes) {
+        return Entity.of("scripted", Value.NEW)
+                .with(LISTS.get(0))
+                .with(LISTS.get(1))
+                .onWrite(Run.class, writes::apply)
+                .onRead(Look.class, (entity, _) -> seen(entity, List.of()));
+    }
+
+    static Seen run(EntityHandle<Value> entity, Run run) {
         List<String> reads = new ArrayList<>();
         Seen seen;
         try {

@@ -33,7 +33,7 @@ final class ServiceBackups {
     private static final String NAME = "backup";
 
     /// @param pages by vShard, like `lists`
-    private record Backup(
+    record Backup(
             BackupManifest manifest,
             List<List<Bytes>> pages,
             long stampMicros,
@@ -114,11 +114,16 @@ final class ServiceBackups {
         }
     }
 
+    /// The latest backup; takes one if there is none.
+    Backup latest() {
+        keepOperating("a backup", () -> latest != null, this::take);
+        return Objects.requireNonNull(latest);
+    }
+
     /// Empties the cluster and restores the latest backup under faults, on any nodes, while clients
     /// write.
     void restore() {
-        keepOperating("a backup", () -> latest != null, this::take);
-        Backup backup = Objects.requireNonNull(latest);
+        Backup backup = latest();
         empty();
         BackupManifest manifest = withLostMetadata(backup.manifest());
         Consumer<StoreProcess> load = process -> load(process, backup, manifest);

@@ -65,6 +65,9 @@ final class SimEntities extends SimProgram {
     /// at the end.
     private @Nullable Map<List<Long>, Long> digests;
 
+    /// Nodes that a [Disaster] has taken.
+    int lostNodes;
+
     private int busy;
     private long starts;
     private String lastFailure = "none";
@@ -196,7 +199,7 @@ final class SimEntities extends SimProgram {
                 "all nodes to be ready",
                 LIMIT,
                 () ->
-                        ready.size() == cluster.config().nodes()
+                        ready.size() == cluster.config().nodes() - lostNodes
                                 ? ""
                                 : "only " + ready.keySet() + " are");
     }
@@ -204,6 +207,11 @@ final class SimEntities extends SimProgram {
     /// Starts clients and moves, until [#stop].
     void load(Consumer<EntitySimulation.Client> next) {
         repeat(Duration.ofMillis(random.pick(List.of(80, 300))), new MoveOperator(this)::act);
+        loadWithoutMoves(next);
+    }
+
+    /// Starts clients, until [#stop].
+    void loadWithoutMoves(Consumer<EntitySimulation.Client> next) {
         repeat(
                 Duration.ofMillis(random.pick(List.of(20, 60))),
                 () -> {

@@ -47,6 +47,13 @@ final class SimService extends SimProgram {
         services = NumberLists.services(isMovable);
     }
 
+    /// @param movable a subclass of [NumberLists.Movable]
+    SimService(SimCluster cluster, Services movable) {
+        super(cluster);
+        isMovable = true;
+        services = movable;
+    }
+
     void write() {
         send(random.pick(CommandMix.VSHARDS), ++lastSent);
     }

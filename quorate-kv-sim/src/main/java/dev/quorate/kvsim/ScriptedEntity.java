@@ -70,7 +70,7 @@ final class ScriptedEntity {
         return Entity.of("scripted", Value.NEW)
                 .with(LISTS.get(0))
                 .with(LISTS.get(1))
-                .onWrite(Run.class, writes::apply)
+                .onWrite(Run.class, writes)
                 .onRead(Look.class, (entity, _) -> seen(entity, List.of()));
     }
 

@@ -75,6 +75,7 @@ final class ApiSurface {
                     "service.ServiceHeap",
                     "service.Spool",
                     "types.Backoff",
+                    "types.Checksums",
                     "types.ClusterFeature",
                     "types.Prefixes",
                     "types.PrintableText",

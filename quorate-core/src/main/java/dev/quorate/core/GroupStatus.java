@@ -31,36 +31,6 @@ public record GroupStatus(
         @Nullable String trouble,
         ReplicaProgress progress) {
 
-    /// Creates the status of a replica that is not behind.
-    public GroupStatus(
-            GroupId group,
-            RoleName role,
-            long term,
-            @Nullable NodeId leader,
-            Configuration configuration,
-            LogPosition compacted,
-            LogPosition last,
-            long durableIndex,
-            long commitIndex,
-            long appliedIndex,
-            boolean asleep,
-            @Nullable String trouble) {
-        this(
-                group,
-                role,
-                term,
-                leader,
-                configuration,
-                compacted,
-                last,
-                durableIndex,
-                commitIndex,
-                appliedIndex,
-                asleep,
-                trouble,
-                ReplicaProgress.CURRENT);
-    }
-
     static GroupStatus of(GroupReplica group, DiskState disk) {
         Raft raft = group.raft();
         return new GroupStatus(

@@ -148,7 +148,8 @@ final class Quarantine {
                 0,
                 0,
                 /* asleep= */ false,
-                sentence(replica));
+                sentence(replica),
+                ReplicaProgress.CURRENT);
     }
 
     private static String sentence(LostReplica replica) {

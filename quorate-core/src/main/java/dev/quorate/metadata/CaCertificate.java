@@ -1,6 +1,7 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 
 /// The certificate of an authority that signs node certificates.
 ///
@@ -20,12 +21,12 @@ public record CaCertificate(Bytes der, Bytes sha256) {
 
     /// Creates the record and computes the hash.
     public static CaCertificate of(Bytes der) {
-        return new CaCertificate(der, Sha256.of(der));
+        return new CaCertificate(der, Checksums.sha256(der));
     }
 
     /// Whether the hash matches the certificate.
     public boolean isConsistent() {
-        return sha256.equals(Sha256.of(der));
+        return sha256.equals(Checksums.sha256(der));
     }
 
     @Override

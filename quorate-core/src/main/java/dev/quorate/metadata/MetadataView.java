@@ -139,32 +139,18 @@ public record MetadataView(
 
     /// A copy for a later entry that changed nothing.
     MetadataView at(long nextIndex, long nextStampMicros) {
-        return new MetadataView(
-                nextIndex,
-                Math.max(stampMicros, nextStampMicros),
-                version,
-                catalogEntriesApplied,
-                nextReplicaId,
-                topology,
-                routing,
-                settings,
-                trust,
-                identities,
-                tokens,
-                descriptors,
-                surrogateHighWater,
-                migrations,
-                vshardMoves,
-                catalog,
-                registry,
-                decisions);
+        return with(nextIndex, Math.max(stampMicros, nextStampMicros), migrations);
     }
 
     /// A copy with other replica moves.
     public MetadataView withMigrations(MigrationStateTable next) {
+        return with(index, stampMicros, next);
+    }
+
+    private MetadataView with(long nextIndex, long nextStampMicros, MigrationStateTable next) {
         return new MetadataView(
-                index,
-                stampMicros,
+                nextIndex,
+                nextStampMicros,
                 version,
                 catalogEntriesApplied,
                 nextReplicaId,

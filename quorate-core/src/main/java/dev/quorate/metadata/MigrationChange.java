@@ -2,9 +2,9 @@ package dev.quorate.metadata;
 
 import dev.quorate.metadata.codec.MigrationFields;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import java.util.List;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /// A step in moving a replica. It is recorded before it is executed, so that another driver can
 /// continue the move.
@@ -48,9 +48,7 @@ public sealed interface MigrationChange extends MetadataEntry {
 
         /// The checksum of a payload's bytes.
         public static long crc32c(Bytes payload) {
-            CRC32C crc = new CRC32C();
-            crc.update(payload.asBuffer());
-            return crc.getValue();
+            return Integer.toUnsignedLong(Checksums.crc32c(payload.asBuffer()));
         }
     }
 

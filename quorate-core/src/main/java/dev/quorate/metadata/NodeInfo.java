@@ -80,32 +80,12 @@ public record NodeInfo(
 
     /// A copy in another state.
     public NodeInfo withState(NodeState next) {
-        return new NodeInfo(
-                id,
-                next,
-                spkiPin,
-                linksAddress,
-                clientAddress,
-                addresses,
-                labels,
-                wire,
-                incarnation,
-                unknown);
+        return with(next, spkiPin, labels, wire, incarnation);
     }
 
     /// A copy with another pinned key; empty for none.
     public NodeInfo withPin(Bytes pin) {
-        return new NodeInfo(
-                id,
-                state,
-                pin,
-                linksAddress,
-                clientAddress,
-                addresses,
-                labels,
-                wire,
-                incarnation,
-                unknown);
+        return with(state, pin, labels, wire, incarnation);
     }
 
     /// A copy with other addresses.
@@ -126,46 +106,35 @@ public record NodeInfo(
 
     /// A copy with other labels.
     public NodeInfo withLabels(SortedMap<String, String> next) {
-        return new NodeInfo(
-                id,
-                state,
-                spkiPin,
-                linksAddress,
-                clientAddress,
-                addresses,
-                next,
-                wire,
-                incarnation,
-                unknown);
+        return with(state, spkiPin, next, wire, incarnation);
     }
 
     /// A copy that supports other versions.
     public NodeInfo withWire(WireRange next) {
-        return new NodeInfo(
-                id,
-                state,
-                spkiPin,
-                linksAddress,
-                clientAddress,
-                addresses,
-                labels,
-                next,
-                incarnation,
-                unknown);
+        return with(state, spkiPin, labels, next, incarnation);
     }
 
     /// A copy with another incarnation.
     public NodeInfo withIncarnation(long next) {
+        return with(state, spkiPin, labels, wire, next);
+    }
+
+    private NodeInfo with(
+            NodeState nextState,
+            Bytes pin,
+            SortedMap<String, String> nextLabels,
+            WireRange nextWire,
+            long nextIncarnation) {
         return new NodeInfo(
                 id,
-                state,
-                spkiPin,
+                nextState,
+                pin,
                 linksAddress,
                 clientAddress,
                 addresses,
-                labels,
-                wire,
-                next,
+                nextLabels,
+                nextWire,
+                nextIncarnation,
                 unknown);
     }
 

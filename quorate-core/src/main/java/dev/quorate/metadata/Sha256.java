@@ -1,8 +1,6 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /// SHA-256 hashes by which group 0 identifies keys, certificates and tokens.
@@ -12,16 +10,6 @@ public final class Sha256 {
     private static final int BRIEF_LENGTH = 6;
 
     private Sha256() {}
-
-    static Bytes of(Bytes content) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(content.asBuffer());
-            return Bytes.wrap(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform has SHA-256", e);
-        }
-    }
 
     /// @throws IllegalArgumentException if it does not have the length of a hash
     static void require(String what, Bytes hash) {

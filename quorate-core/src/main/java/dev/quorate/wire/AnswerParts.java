@@ -2,6 +2,7 @@ package dev.quorate.wire;
 
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.wire.PeerMessage.Answer;
 import dev.quorate.wire.PeerMessage.AnswerPart;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a result that does not fit a frame, and joins the parts that arrive on one lane of one
@@ -27,7 +27,7 @@ public final class AnswerParts {
     /// The parts of a result, in order. Each is copied only when it is taken.
     public static Iterator<AnswerPart> split(long requestId, Applied whole) {
         Bytes result = whole.result();
-        int checksum = checksum(result);
+        int checksum = Checksums.crc32c(result.asBuffer());
         return IntStream.range(0, Math.ceilDiv(result.length(), PART_BYTES))
                 .mapToObj(number -> {
                     int offset = number * PART_BYTES;
@@ -61,7 +61,7 @@ public final class AnswerParts {
         clear();
         Bytes result = Bytes.wrap(joined.array());
         // after a reconnect, the end of one result can follow the beginning of another
-        return checksum(result) == next.checksum()
+        return Checksums.crc32c(result.asBuffer()) == next.checksum()
                 ? new Answer(next.requestId(), with(next.part(), result))
                 : null;
     }
@@ -74,11 +74,5 @@ public final class AnswerParts {
     private static Applied with(Applied outcome, Bytes result) {
         return new Applied(
                 outcome.group(), outcome.at(), outcome.stampMicros(), outcome.served(), result);
-    }
-
-    private static int checksum(Bytes result) {
-        CRC32C sum = new CRC32C();
-        sum.update(result.asBuffer());
-        return (int) sum.getValue();
     }
 }

@@ -20,6 +20,7 @@ import dev.quorate.metadata.JoinTokenTransition.RevertInFlight;
 import dev.quorate.metadata.MetadataEntry.RevokeIdentity;
 import dev.quorate.metadata.MetadataOutcome.Code;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -237,7 +238,7 @@ class TokenRulesTest {
     }
 
     private static Bytes hash(int i) {
-        return Sha256.of(Bytes.utf8("token " + i));
+        return Checksums.sha256(Bytes.utf8("token " + i));
     }
 
     private static JoinTokenState token(MetadataState state) {

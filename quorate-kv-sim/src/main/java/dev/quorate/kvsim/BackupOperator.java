@@ -146,13 +146,9 @@ final class BackupOperator {
         });
     }
 
-    private static ClusterExport export(StoreProcess process) {
-        return new ClusterExport(process.node.wholeState(), process.node::group, process);
-    }
-
     private void backUp(StoreProcess process) {
         int pieceBytes = store.random.pick(List.of(300, 2_000));
-        try (ClusterExport.Cut cut = export(process).cut()) {
+        try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
             List<List<Bytes>> pieces = new ArrayList<>();
             for (VShardId vshard : CommandMix.VSHARDS) {
                 pieces.add(new ArrayList<>());
@@ -206,7 +202,10 @@ final class BackupOperator {
     private void load(StoreProcess process, Backup backup) {
         ClusterImport restore =
                 ClusterImport.begin(
-                        process.node.restore(), export(process), backup.name(), backup.manifest());
+                        process.node.restore(),
+                        SimArchive.export(process),
+                        backup.name(),
+                        backup.manifest());
         long number = restore.number();
         store.oracle.restores.put(number, backup.content());
         for (VShardId vshard : CommandMix.VSHARDS) {

@@ -5,7 +5,6 @@ import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -41,16 +40,7 @@ public enum BankScenario implements CountingScenario {
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(bank.random),
                 SECONDS,
                 ClusterVersion.LATEST);
-        try {
-            run(bank, isCalm);
-            return bank.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the bank failed", bug);
-        } finally {
-            bank.close();
-        }
+        return bank.play("the bank", () -> run(bank, isCalm));
     }
 
     private void run(SimBank bank, boolean isCalm) {

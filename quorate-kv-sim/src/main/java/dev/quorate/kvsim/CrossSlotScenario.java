@@ -7,7 +7,6 @@ import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
-import dev.quorate.sim.Violation;
 import dev.quorate.transaction.LockTable;
 import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
@@ -41,16 +40,7 @@ public enum CrossSlotScenario implements CountingScenario {
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(store.random),
                 1,
                 ClusterVersion.LATEST);
-        try {
-            run(store);
-            return store.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the store failed", bug);
-        } finally {
-            store.close();
-        }
+        return store.play("the store", () -> run(store));
     }
 
     SimConfig config(Prng random) {

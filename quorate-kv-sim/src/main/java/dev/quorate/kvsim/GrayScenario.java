@@ -7,7 +7,6 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.Simulation;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -54,16 +53,7 @@ public enum GrayScenario implements CountingScenario {
                         drawn.shell(),
                         drawn.load());
         cluster.create(store, config, Faults.NONE, 1, ClusterVersion.LATEST);
-        try {
-            new GrayRun(store).play();
-            return store.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the store failed", bug);
-        } finally {
-            store.close();
-        }
+        return store.play("the store", () -> new GrayRun(store).play());
     }
 
     private static final class GrayRun {

@@ -2,7 +2,6 @@ package dev.quorate.kvsim;
 
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import java.util.Locale;
 import java.util.Map;
@@ -47,17 +46,12 @@ public enum PlainPortScenario implements CountingScenario {
                 Faults.NONE,
                 1,
                 ClusterVersion.LATEST);
-        try {
-            cluster.simulation().heal();
-            new ClusterRest(store).await();
-            store.run();
-            return store.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the store failed", bug);
-        } finally {
-            store.close();
-        }
+        return store.play(
+                "the store",
+                () -> {
+                    cluster.simulation().heal();
+                    new ClusterRest(store).await();
+                    store.run();
+                });
     }
 }

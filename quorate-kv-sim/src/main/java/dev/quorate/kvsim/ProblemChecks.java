@@ -226,6 +226,7 @@ final class ProblemChecks {
                         .map(HealthReport.Replica::of)
                         .toList(),
                 List.of(),
-                List.of());
+                List.of(),
+                /* relays= */ List.of());
     }
 }

@@ -5,7 +5,6 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
@@ -41,24 +40,20 @@ public enum QueryScenario implements CountingScenario {
                 isCalm ? Faults.NONE : TransactionScenario.anyFaults(random),
                 1,
                 ClusterVersion.LATEST);
-        try {
-            cluster.simulation().heal();
-            new ClusterRest(program).await();
-            program.repeat(Duration.ofMillis(80), program.clients::write);
-            program.repeat(Duration.ofMillis(random.pick(List.of(30, 80))), program.clients::read);
-            program.repeat(
-                    Duration.ofMillis(random.pick(List.of(100, 300))),
-                    new MoveOperator(program)::act);
-            cluster.storm(1);
-            program.check();
-            return program.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("a query failed", bug);
-        } finally {
-            program.close();
-        }
+        return program.play(
+                "a query",
+                () -> {
+                    cluster.simulation().heal();
+                    new ClusterRest(program).await();
+                    program.repeat(Duration.ofMillis(80), program.clients::write);
+                    program.repeat(
+                            Duration.ofMillis(random.pick(List.of(30, 80))), program.clients::read);
+                    program.repeat(
+                            Duration.ofMillis(random.pick(List.of(100, 300))),
+                            new MoveOperator(program)::act);
+                    cluster.storm(1);
+                    program.check();
+                });
     }
 
     private SimQueries.Setup setup(Prng random, SimConfig config, boolean isCalm) {

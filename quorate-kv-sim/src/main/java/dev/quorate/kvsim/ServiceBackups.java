@@ -53,13 +53,9 @@ final class ServiceBackups {
         rest = new ClusterRest(service);
     }
 
-    private static ClusterExport export(StoreProcess process) {
-        return new ClusterExport(process.node.wholeState(), process.node::group, process);
-    }
-
     void take(StoreProcess process) {
         long begun = ++service.lastSent;
-        try (ClusterExport.Cut cut = export(process).cut()) {
+        try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
             List<List<Bytes>> pages = new ArrayList<>();
             for (VShardId vshard : CommandMix.VSHARDS) {
                 pages.add(new ArrayList<>());
@@ -208,7 +204,8 @@ final class ServiceBackups {
 
     private void load(StoreProcess process, Backup backup, BackupManifest manifest) {
         ClusterImport restore =
-                ClusterImport.begin(process.node.restore(), export(process), NAME, manifest);
+                ClusterImport.begin(
+                        process.node.restore(), SimArchive.export(process), NAME, manifest);
         hasLoaded = true;
         for (List<VShardId> round : manifest.rounds()) {
             List<VShardId> vshards = new ArrayList<>(CommandMix.VSHARDS);

@@ -1,7 +1,6 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.sim.SimCluster;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -34,16 +33,7 @@ public enum ServiceScenario implements CountingScenario {
                 StoreScenario.drawFaults(service.random),
                 SECONDS,
                 ClusterVersion.LATEST);
-        try {
-            run(service);
-            return service.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the service failed", bug);
-        } finally {
-            service.close();
-        }
+        return service.play("the service", () -> run(service));
     }
 
     private void run(SimService service) {

@@ -8,6 +8,7 @@ import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.Violation;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
@@ -117,6 +118,23 @@ abstract class SimProgram implements SimApplication {
     /// Ends the threads of blocking operations.
     void close() {
         processes.values().forEach(StoreProcess::crash);
+    }
+
+    /// Runs a scenario's steps and closes the program.
+    ///
+    /// @param subject what has failed if a step throws
+    /// @return the counts of the run
+    Map<String, Integer> play(String subject, Runnable steps) {
+        try {
+            steps.run();
+            return counts;
+        } catch (Violation violation) {
+            throw violation;
+        } catch (RuntimeException bug) {
+            throw cluster.unsafe(subject + " failed", bug);
+        } finally {
+            close();
+        }
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.sim.Violation;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -51,16 +50,7 @@ public enum StoreScenario implements CountingScenario {
                         : ClusterVersion.LATEST;
         SimStore store = new SimStore(cluster, version);
         cluster.create(store, config(store.random), faults(store.random), SECONDS, version);
-        try {
-            run(store);
-            return store.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("the store failed", bug);
-        } finally {
-            store.close();
-        }
+        return store.play("the store", () -> run(store));
     }
 
     private void run(SimStore store) {

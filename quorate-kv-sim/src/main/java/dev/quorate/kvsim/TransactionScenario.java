@@ -6,7 +6,6 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.sim.Violation;
 import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
@@ -48,22 +47,17 @@ public enum TransactionScenario implements CountingScenario {
                 faults(random),
                 1,
                 this == TRANSACTIONS_UPGRADE ? ClusterVersion.V3 : ClusterVersion.LATEST);
-        try {
-            cluster.simulation().heal();
-            new ClusterRest(program).await();
-            if (this != TRANSACTIONS_CALM) {
-                program.faults.disturbMessages(hasRoles);
-            }
-            run(program);
-            program.check();
-            return program.counts;
-        } catch (Violation violation) {
-            throw violation;
-        } catch (RuntimeException bug) {
-            throw cluster.unsafe("a transaction failed", bug);
-        } finally {
-            program.close();
-        }
+        return program.play(
+                "a transaction",
+                () -> {
+                    cluster.simulation().heal();
+                    new ClusterRest(program).await();
+                    if (this != TRANSACTIONS_CALM) {
+                        program.faults.disturbMessages(hasRoles);
+                    }
+                    run(program);
+                    program.check();
+                });
     }
 
     private void run(SimTransactions program) {

@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import dev.quorate.transport.tls.Certificates;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.util.Collections;
@@ -25,7 +26,7 @@ public sealed interface EnrolmentRequest {
         @Override
         public String toString() {
             return "Present["
-                    + Certificates.brief(Certificates.sha256(secret))
+                    + Certificates.brief(Checksums.sha256(secret))
                     + ", "
                     + announcement
                     + "]";

@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import dev.quorate.transport.tls.Certificates;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// Join token: everything that a new node needs to join, in one string. It contains the cluster,
 /// the hashes of its authorities, addresses of enrolment servers, an expiry, and a secret that
@@ -98,7 +98,7 @@ public record JoinToken(
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int checked = bytes.length - Integer.BYTES;
         require(
-                in.getInt(checked) == crc(ByteBuffer.wrap(bytes, 0, checked)),
+                in.getInt(checked) == Checksums.crc32c(ByteBuffer.wrap(bytes, 0, checked)),
                 "it was cut off or changed when it was copied");
         try {
             JoinToken token = read(in.limit(checked));
@@ -144,7 +144,7 @@ public record JoinToken(
             out.put((byte) utf8.length).put(utf8);
         }
         secret.writeTo(out);
-        out.putInt(crc(out.duplicate().flip()));
+        out.putInt(Checksums.crc32c(out.duplicate().flip()));
         byte[] bytes = new byte[out.flip().remaining()];
         out.get(bytes);
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -157,7 +157,7 @@ public record JoinToken(
 
     /// SHA-256 of a secret.
     public static Bytes hashOf(Bytes secret) {
-        return Certificates.sha256(secret);
+        return Checksums.sha256(secret);
     }
 
     /// Contains everything but the secret.
@@ -172,12 +172,6 @@ public record JoinToken(
                 + ", seeds "
                 + seeds
                 + "]";
-    }
-
-    private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private static void require(boolean condition, String why) {

@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
@@ -22,7 +23,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -283,7 +283,7 @@ public final class BackupDirectory {
         private final Map<String, Path> earlier;
         private final Map<String, String> files;
         private final List<Bytes> pieces = new ArrayList<>();
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = Checksums.newSha256();
         private int count;
         private long newBytes;
 
@@ -513,7 +513,7 @@ public final class BackupDirectory {
 
     /// Checksum of the values, so that it does not depend on line ends or comments.
     private static String sumOf(Properties properties) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Checksums.newSha256();
         for (String name :
                 List.of("id", "cluster", "keys", "log-time-micros", "checksums", "changes")) {
             digest.update(Bytes.utf8(properties.getProperty(name, "") + "\n").asBuffer());
@@ -522,7 +522,7 @@ public final class BackupDirectory {
     }
 
     private static String sumOf(Path file) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Checksums.newSha256();
         byte[] buffer = new byte[1 << 16];
         try (InputStream in = Files.newInputStream(file)) {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
@@ -530,14 +530,6 @@ public final class BackupDirectory {
             }
         }
         return HexFormat.of().formatHex(digest.digest());
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
     }
 
     /// Makes a file or the entries of a directory durable.

@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.Limits;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Reads archived changes from a position on, to their end or the first damage: the changes after
@@ -153,7 +153,7 @@ final class ChangeReader implements AutoCloseable {
         if (content.length < length) {
             return end(!containsRoundEnd(sum, content));
         }
-        if (checksum(content, 0, length) != sum) {
+        if (Checksums.crc32c(ByteBuffer.wrap(content, 0, length)) != sum) {
             return end(/* isTorn= */ false);
         }
         position = position.at(position.offset() + PREFIX_BYTES + length);
@@ -198,18 +198,12 @@ final class ChangeReader implements AutoCloseable {
                         .array();
         for (int at = PREFIX_BYTES; at + UNTIL_BYTES <= all.length; at++) {
             if (all[at] == ChangeWriter.UNTIL
-                    && checksum(all, at, UNTIL_BYTES)
+                    && Checksums.crc32c(ByteBuffer.wrap(all, at, UNTIL_BYTES))
                             == ByteBuffer.wrap(all).getInt(at - PREFIX_BYTES)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static int checksum(byte[] bytes, int from, int length) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes, from, length);
-        return (int) sum.getValue();
     }
 
     @Override

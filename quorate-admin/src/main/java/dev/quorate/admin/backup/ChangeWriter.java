@@ -5,6 +5,7 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Writes changes to a new sequence of files, as `docs/formats/changes.md` describes. One thread
@@ -223,9 +223,9 @@ final class ChangeWriter implements AutoCloseable {
     }
 
     private void append(Bytes frame) throws IOException {
-        CRC32C sum = new CRC32C();
-        sum.update(frame.asBuffer());
-        write(file, new BytesWriter().i32((int) sum.getValue()).bytes(frame).finish());
+        write(
+                file,
+                new BytesWriter().i32(Checksums.crc32c(frame.asBuffer())).bytes(frame).finish());
         bytes += 2 * Integer.BYTES + frame.length();
     }
 

@@ -1,9 +1,8 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.types.Checksums;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.Principal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -166,11 +165,7 @@ public final class AdminUsers {
     }
 
     private static String hash(String token) {
-        try {
-            byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(Checksums.newSha256().digest(bytes));
     }
 }

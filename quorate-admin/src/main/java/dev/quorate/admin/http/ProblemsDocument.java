@@ -49,29 +49,7 @@ public record ProblemsDocument(
             String certificateEnds,
             int replicas,
             long leads,
-            HostFacts.@Nullable Resources resources) {
-        /// A node without resources.
-        public AnsweringNode(
-                long id,
-                String state,
-                String build,
-                long uptimeSeconds,
-                long diskFreeBytes,
-                String certificateEnds,
-                int replicas,
-                long leads) {
-            this(
-                    id,
-                    state,
-                    build,
-                    uptimeSeconds,
-                    diskFreeBytes,
-                    certificateEnds,
-                    replicas,
-                    leads,
-                    null);
-        }
-    }
+            HostFacts.@Nullable Resources resources) {}
 
     /// The document of a list.
     public static ProblemsDocument of(ProblemList list) {

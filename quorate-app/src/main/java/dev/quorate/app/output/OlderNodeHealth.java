@@ -45,7 +45,8 @@ public final class OlderNodeHealth {
                     (long) metric("quorate_disk_free_bytes"),
                     ends.equals(Instant.EPOCH) ? "" : ends.toString(),
                     info.groups().size(),
-                    status.ledBy(status.nodeId()));
+                    status.ledBy(status.nodeId()),
+                    /* resources= */ null);
         }
     }
 

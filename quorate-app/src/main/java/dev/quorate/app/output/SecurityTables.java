@@ -71,8 +71,11 @@ public final class SecurityTables {
     }
 
     public static String table(List<List<String>> cells) {
-        List<List<String>> rows =
-                cells.stream().map(row -> row.stream().map(PrintableText::line).toList()).toList();
+        return aligned(
+                cells.stream().map(row -> row.stream().map(PrintableText::line).toList()).toList());
+    }
+
+    static String aligned(List<List<String>> rows) {
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();

@@ -54,7 +54,7 @@ public final class StatusTable {
                             node.client(),
                             node.links()));
         }
-        append(rows, text);
+        text.append(SecurityTables.aligned(rows));
     }
 
     private static void appendLinks(NodeReport report, StringBuilder text) {
@@ -76,23 +76,7 @@ public final class StatusTable {
                             Long.toString(link.losses())));
         }
         text.append('\n');
-        append(rows, text);
-    }
-
-    private static void append(List<List<String>> rows, StringBuilder text) {
-        int columns = rows.getFirst().size();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int column = 0; column < columns; column++) {
-                line.append(row.get(column));
-                line.repeat(' ', width(rows, column) - row.get(column).length() + 2);
-            }
-            text.append(line.toString().stripTrailing()).append('\n');
-        }
-    }
-
-    private static int width(List<List<String>> rows, int column) {
-        return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
+        text.append(SecurityTables.aligned(rows));
     }
 
     private static void appendGroups(NodeReport report, StringBuilder text) {

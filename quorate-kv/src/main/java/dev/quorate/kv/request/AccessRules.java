@@ -2,10 +2,10 @@ package dev.quorate.kv.request;
 
 import dev.quorate.kv.request.RefusedException.Reason;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -271,12 +271,7 @@ public record AccessRules(
 
     /// The hash under which a password is stored.
     private static String hash(Bytes password) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of().formatHex(digest.digest(password.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Checksums.sha256(password).toByteArray());
     }
 
     /// The hash that was stored before cluster version 4: invalid UTF-8 became U+FFFD first.

@@ -9,11 +9,11 @@ import dev.quorate.kv.request.RefusedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// A whole value outside of the store, as the command that creates it; a stream needs several. So a
 /// value from a client is checked like every other command.
@@ -141,13 +141,10 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
     public Bytes encode() {
         Bytes content = new BytesWriter().u8(VERSION).choice(TYPES, type).list(arguments).finish();
         byte[] bytes = content.toByteArray();
-        return new BytesWriter().raw(bytes, bytes.length).i32(checksum(content)).finish();
-    }
-
-    private static int checksum(Bytes content) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(content.asBuffer());
-        return (int) checksum.getValue();
+        return new BytesWriter()
+                .raw(bytes, bytes.length)
+                .i32(Checksums.crc32c(content.asBuffer()))
+                .finish();
     }
 
     /// The value in a payload of `RESTORE`.
@@ -160,7 +157,7 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
             BytesReader end =
                     new BytesReader(Bytes.read(dump.asBuffer().position(length), CHECKSUM_BYTES));
             BytesReader in = new BytesReader(content);
-            if (end.i32() == checksum(content) && in.u8() == VERSION) {
+            if (end.i32() == Checksums.crc32c(content.asBuffer()) && in.u8() == VERSION) {
                 DumpedValue value = new DumpedValue(in.choice(TYPES), in.list());
                 in.end();
                 return value;

@@ -11,8 +11,8 @@ import dev.quorate.kv.type.Elements;
 import dev.quorate.kv.type.Refusals;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Checksums;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -82,12 +82,7 @@ final class Transactions {
 
     /// A hash value of the state of some keys; null if there are too many fields.
     @Nullable Bytes fingerprint(List<Bytes> watched, long micros) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Checksums.newSha256();
         long fields = 0;
         for (Bytes key : watched) {
             Cell cell = keys.live(key, micros);

@@ -5,7 +5,6 @@ import dev.quorate.core.BootHistory.Boot;
 import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.types.JournalPosition;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,23 +56,22 @@ record BootLog(long bootEpoch, Lineage lineage) {
     }
 
     private static BootLog load(Path file) {
-        DataInputStream in = CheckedFile.read(file, MAGIC);
-        try {
-            long epoch = in.readLong();
-            long nonce = in.readLong();
-            int count = in.readInt();
-            List<Boot> earlier = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                earlier.add(
-                        new Boot(
-                                in.readLong(),
-                                in.readLong(),
-                                new JournalPosition(in.readLong(), in.readLong())));
-            }
-            Fields.end(in);
-            return new BootLog(epoch, new Lineage(nonce, earlier));
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC),
+                in -> {
+                    long epoch = in.readLong();
+                    long nonce = in.readLong();
+                    int count = in.readInt();
+                    List<Boot> earlier = new ArrayList<>();
+                    for (int i = 0; i < count; i++) {
+                        earlier.add(
+                                new Boot(
+                                        in.readLong(),
+                                        in.readLong(),
+                                        new JournalPosition(in.readLong(), in.readLong())));
+                    }
+                    return new BootLog(epoch, new Lineage(nonce, earlier));
+                });
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.node.directory;
 import dev.quorate.storage.Disk.DiskFull;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.SystemError;
+import dev.quorate.types.Checksums;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.zip.CRC32C;
 
 /// A small file that is written atomically and checked when it is read: magic (8 bytes), format
 /// version (4), length (4), content, CRC-32C of all that (4); big-endian.
@@ -65,7 +65,8 @@ final class CheckedFile {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length + CRC_BYTES);
         bytes.put(magic.getBytes(StandardCharsets.US_ASCII)).putInt(version);
         bytes.putInt(content.length).put(content);
-        return bytes.putInt(crc(bytes.array(), bytes.position())).array();
+        return bytes.putInt(Checksums.crc32c(ByteBuffer.wrap(bytes.array(), 0, bytes.position())))
+                .array();
     }
 
     /// Deletes the file durably.
@@ -93,6 +94,24 @@ final class CheckedFile {
                             + VERSION);
         }
         return found.content();
+    }
+
+    /// Reads the fields of a file.
+    interface Parser<T> {
+        T parse(DataInputStream in) throws IOException;
+    }
+
+    /// Parses all of a file's content.
+    ///
+    /// @throws StartRefused if a field is invalid, or bytes are missing or left over
+    static <T> T parse(Path file, DataInputStream content, Parser<T> parser) {
+        try {
+            T value = parser.parse(content);
+            Fields.end(content);
+            return value;
+        } catch (IOException | IllegalArgumentException bad) {
+            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
+        }
     }
 
     /// Content of a file and the version of its format.
@@ -134,17 +153,12 @@ final class CheckedFile {
                             + all.length
                             + " bytes does not match its header");
         }
-        if (bytes.getInt(HEADER_BYTES + length) != crc(all, HEADER_BYTES + length)) {
+        if (bytes.getInt(HEADER_BYTES + length)
+                != Checksums.crc32c(ByteBuffer.wrap(all, 0, HEADER_BYTES + length))) {
             throw new StartRefused(file + " is damaged: its checksum does not match");
         }
         return new Versioned(
                 version, new DataInputStream(new ByteArrayInputStream(all, HEADER_BYTES, length)));
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     private static void forceNames(Path file) throws IOException {

@@ -6,7 +6,6 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,20 +90,16 @@ public record ClusterCatalog(
         if (outdated != null) {
             throw new StartRefused(file + ": " + outdated);
         }
-        DataInputStream in = found.content();
-        try {
-            ClusterCatalog catalog =
-                    new ClusterCatalog(
-                            Fields.readCluster(in),
-                            new NodeId(in.readLong()),
-                            in.readLong(),
-                            KnownPeer.read(in),
-                            Fields.read(in),
-                            found.version());
-            Fields.end(in);
-            return catalog;
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                found.content(),
+                in ->
+                        new ClusterCatalog(
+                                Fields.readCluster(in),
+                                new NodeId(in.readLong()),
+                                in.readLong(),
+                                KnownPeer.read(in),
+                                Fields.read(in),
+                                found.version()));
     }
 }

@@ -56,21 +56,17 @@ public record FoundingTicket(
     ///
     /// @throws StartRefused if the file is invalid; the message names it
     public static FoundingTicket load(Path file) {
-        DataInputStream in = CheckedFile.read(file, MAGIC);
-        try {
-            FoundingTicket ticket =
-                    new FoundingTicket(
-                            Fields.readCluster(in),
-                            new NodeId(in.readLong()),
-                            Fields.read(in),
-                            members(in),
-                            KnownPeer.read(in),
-                            Fields.read(in));
-            Fields.end(in);
-            return ticket;
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC),
+                in ->
+                        new FoundingTicket(
+                                Fields.readCluster(in),
+                                new NodeId(in.readLong()),
+                                Fields.read(in),
+                                members(in),
+                                KnownPeer.read(in),
+                                Fields.read(in)));
     }
 
     private static List<Member> members(DataInputStream in) throws IOException {

@@ -3,7 +3,6 @@ package dev.quorate.node.directory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,13 +28,9 @@ public record JoinMark(ClusterId cluster, Bytes tokenHash) {
     ///
     /// @throws StartRefused if the file is invalid; the message names it
     public static JoinMark load(Path file) {
-        DataInputStream in = CheckedFile.read(file, MAGIC);
-        try {
-            JoinMark mark = new JoinMark(Fields.readCluster(in), Fields.read(in));
-            Fields.end(in);
-            return mark;
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC),
+                in -> new JoinMark(Fields.readCluster(in), Fields.read(in)));
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.node.directory;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,14 +27,11 @@ public record LeftMark(ClusterId cluster, NodeId self, String why) {
     ///
     /// @throws StartRefused if the file is invalid; the message names it
     public static LeftMark load(Path file) {
-        DataInputStream in = CheckedFile.read(file, MAGIC);
-        try {
-            LeftMark mark =
-                    new LeftMark(Fields.readCluster(in), new NodeId(in.readLong()), in.readUTF());
-            Fields.end(in);
-            return mark;
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC),
+                in ->
+                        new LeftMark(
+                                Fields.readCluster(in), new NodeId(in.readLong()), in.readUTF()));
     }
 }

@@ -7,7 +7,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.ReplicaId;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,17 +59,16 @@ public final class MetadataFile implements MetadataStore {
         if (!Files.exists(file)) {
             return null;
         }
-        DataInputStream in = CheckedFile.read(file, MAGIC);
-        try {
-            ReplicaId replica = new ReplicaId(in.readLong());
-            LogPosition position = new LogPosition(in.readLong(), in.readLong());
-            long stampMicros = in.readLong();
-            Bytes state = Fields.read(in);
-            Fields.end(in);
-            return new MetadataSnapshot(replica, position, stampMicros, state);
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC),
+                in -> {
+                    ReplicaId replica = new ReplicaId(in.readLong());
+                    LogPosition position = new LogPosition(in.readLong(), in.readLong());
+                    long stampMicros = in.readLong();
+                    Bytes state = Fields.read(in);
+                    return new MetadataSnapshot(replica, position, stampMicros, state);
+                });
     }
 
     /// Deletes the saved state.

@@ -104,47 +104,48 @@ public record RecoveryMark(ClusterId cluster, long decidedMillis, RecoveryDecisi
     ///
     /// @throws StartRefused if the file is invalid; the message names it
     public static RecoveryMark load(Path file) {
-        DataInputStream in = CheckedFile.read(file, MAGIC, Integer.MAX_VALUE);
-        try {
-            ClusterId cluster = Fields.readCluster(in);
-            long decidedMillis = in.readLong();
-            int count = in.readInt();
-            List<GroupStep> steps = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                steps.add(
-                        new GroupStep(
-                                new GroupId(in.readLong()),
-                                new Member(new NodeId(in.readLong()), new ReplicaId(in.readLong())),
-                                in.readBoolean(),
-                                new LogPosition(in.readLong(), in.readLong()),
-                                Configuration.decode(Fields.read(in)),
-                                Fields.read(in)));
-            }
-            List<LogExtension> extensions = new ArrayList<>();
-            List<RecoveryDecision.Dropped> dropped = new ArrayList<>();
-            // the files of earlier versions end here
-            if (in.available() > 0) {
-                for (int left = in.readInt(); left > 0; left--) {
-                    extensions.add(readExtension(in));
-                }
-                for (int left = in.readInt(); left > 0; left--) {
-                    dropped.add(
-                            new RecoveryDecision.Dropped(
-                                    new GroupId(in.readLong()),
-                                    new Member(
-                                            new NodeId(in.readLong()),
-                                            new ReplicaId(in.readLong()))));
-                }
-            }
-            Fields.end(in);
-            RecoveryPlan plan = new RecoveryPlan(List.of(), List.of(), steps);
-            return new RecoveryMark(
-                    cluster,
-                    decidedMillis,
-                    new RecoveryDecision(plan, List.of(), extensions, dropped));
-        } catch (IOException | IllegalArgumentException bad) {
-            throw new StartRefused(file + " is damaged: " + bad.getMessage(), bad);
-        }
+        return CheckedFile.parse(
+                file,
+                CheckedFile.read(file, MAGIC, Integer.MAX_VALUE),
+                in -> {
+                    ClusterId cluster = Fields.readCluster(in);
+                    long decidedMillis = in.readLong();
+                    int count = in.readInt();
+                    List<GroupStep> steps = new ArrayList<>();
+                    for (int i = 0; i < count; i++) {
+                        steps.add(
+                                new GroupStep(
+                                        new GroupId(in.readLong()),
+                                        new Member(
+                                                new NodeId(in.readLong()),
+                                                new ReplicaId(in.readLong())),
+                                        in.readBoolean(),
+                                        new LogPosition(in.readLong(), in.readLong()),
+                                        Configuration.decode(Fields.read(in)),
+                                        Fields.read(in)));
+                    }
+                    List<LogExtension> extensions = new ArrayList<>();
+                    List<RecoveryDecision.Dropped> dropped = new ArrayList<>();
+                    // the files of earlier versions end here
+                    if (in.available() > 0) {
+                        for (int left = in.readInt(); left > 0; left--) {
+                            extensions.add(readExtension(in));
+                        }
+                        for (int left = in.readInt(); left > 0; left--) {
+                            dropped.add(
+                                    new RecoveryDecision.Dropped(
+                                            new GroupId(in.readLong()),
+                                            new Member(
+                                                    new NodeId(in.readLong()),
+                                                    new ReplicaId(in.readLong()))));
+                        }
+                    }
+                    RecoveryPlan plan = new RecoveryPlan(List.of(), List.of(), steps);
+                    return new RecoveryMark(
+                            cluster,
+                            decidedMillis,
+                            new RecoveryDecision(plan, List.of(), extensions, dropped));
+                });
     }
 
     /// Removes the file durably.

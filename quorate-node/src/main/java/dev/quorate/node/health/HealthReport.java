@@ -27,32 +27,6 @@ public record HealthReport(
         HostFacts host,
         @Nullable List<String> failures,
         @Nullable List<RelayedPeer> relays) {
-    /// Creates the report of a node that uses no relay.
-    public HealthReport(
-            long node,
-            String state,
-            long uptimeSeconds,
-            List<String> troubles,
-            List<Replica> replicas,
-            List<Symptoms.Lasting> symptoms,
-            List<Refusal> refusals,
-            List<StuckTransactions.Wait> waits,
-            HostFacts host,
-            @Nullable List<String> failures) {
-        this(
-                node,
-                state,
-                uptimeSeconds,
-                troubles,
-                replicas,
-                symptoms,
-                refusals,
-                waits,
-                host,
-                failures,
-                List.of());
-    }
-
     /// A peer that the node reaches only through another node.
     ///
     /// @param millis for how long
@@ -73,17 +47,6 @@ public record HealthReport(
             String trouble,
             @Nullable List<Long> outgoing,
             @Nullable ReplicaProgress progress) {
-
-        /// Creates a replica as older releases report it.
-        public Replica(
-                long group,
-                boolean leads,
-                List<Long> voters,
-                long lastIndex,
-                long appliedIndex,
-                String trouble) {
-            this(group, leads, voters, lastIndex, appliedIndex, trouble, null, null);
-        }
 
         ReplicaProgress knownProgress() {
             return Objects.requireNonNullElse(progress, ReplicaProgress.CURRENT);

@@ -22,18 +22,8 @@ public record HostFacts(
         Jobs jobs,
         @Nullable Resources resources) {
     /// Of a node without an admin interface.
-    public static final HostFacts NONE = new HostFacts("", -1, 0, List.of(), List.of(), Jobs.NONE);
-
-    /// Facts without resources.
-    public HostFacts(
-            String build,
-            long diskFreeBytes,
-            long stalledMillis,
-            List<Expiry> certificates,
-            List<Guard> security,
-            Jobs jobs) {
-        this(build, diskFreeBytes, stalledMillis, certificates, security, jobs, null);
-    }
+    public static final HostFacts NONE =
+            new HostFacts("", -1, 0, List.of(), List.of(), Jobs.NONE, /* resources= */ null);
 
     /// What the node's process uses, and what its machine or container has. A number is -1 if it is
     /// not known.

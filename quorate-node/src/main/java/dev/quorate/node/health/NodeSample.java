@@ -17,16 +17,4 @@ public record NodeSample(
         List<HealthReport.Replica> replicas,
         List<TransactionStatus.Group> locks,
         List<HostFacts.Expiry> certificates,
-        List<HealthReport.RelayedPeer> relays) {
-    /// Creates the sample of a node that uses no relay.
-    public NodeSample(
-            MetadataView metadata,
-            String state,
-            List<String> troubles,
-            List<NodeId> unreachable,
-            List<HealthReport.Replica> replicas,
-            List<TransactionStatus.Group> locks,
-            List<HostFacts.Expiry> certificates) {
-        this(metadata, state, troubles, unreachable, replicas, locks, certificates, List.of());
-    }
-}
+        List<HealthReport.RelayedPeer> relays) {}

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.gather.SpillFiles;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,12 +46,6 @@ final class SpillDirectory implements SpillFiles {
         } catch (IOException failure) {
             LOG.warn("Spill file {} could not be deleted", file, failure);
         }
-    }
-
-    private static int checksum(Bytes block) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(block.asBuffer());
-        return (int) checksum.getValue();
     }
 
     private QueryFailure failed(IOException cause) {
@@ -98,7 +92,7 @@ final class SpillDirectory implements SpillFiles {
                 byte[] framed =
                         ByteBuffer.allocate(block.length() + Integer.BYTES)
                                 .put(block.asBuffer())
-                                .putInt(checksum(block))
+                                .putInt(Checksums.crc32c(block.asBuffer()))
                                 .array();
                 file.write(framed);
                 length += framed.length;
@@ -115,7 +109,7 @@ final class SpillDirectory implements SpillFiles {
                 file.seek(position);
                 file.readFully(framed.array());
                 Bytes block = Bytes.read(framed, count);
-                if (framed.getInt(count) != checksum(block)) {
+                if (framed.getInt(count) != Checksums.crc32c(block.asBuffer())) {
                     LOG.warn("Spill file {} is damaged at offset {}", path, position);
                     throw QueryFailure.lost(
                             "the spill file " + path + " is damaged; check the disk");

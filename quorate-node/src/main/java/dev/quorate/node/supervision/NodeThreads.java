@@ -1,5 +1,6 @@
 package dev.quorate.node.supervision;
 
+import dev.quorate.node.runtime.Threads;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -43,7 +44,7 @@ public final class NodeThreads extends ThreadGroup {
                         },
                         PREFIX + "start");
         starter.start();
-        join(starter);
+        Threads.join(starter);
         switch (failure.get()) {
             case RuntimeException e -> throw e;
             case Error e -> throw e;
@@ -89,20 +90,6 @@ public final class NodeThreads extends ThreadGroup {
         }
         if (notified != null) {
             notified.accept(loss);
-        }
-    }
-
-    private static void join(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException _) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.node.supervision;
 
+import dev.quorate.node.runtime.Threads;
 import dev.quorate.types.Backoff;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -70,17 +71,7 @@ public final class SupervisedThread {
     public void join() {
         stopping = true;
         LockSupport.unpark(thread);
-        boolean interrupted = false;
-        while (thread.isAlive() && thread != Thread.currentThread()) {
-            try {
-                thread.join();
-            } catch (InterruptedException _) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread);
     }
 
     private void run() {

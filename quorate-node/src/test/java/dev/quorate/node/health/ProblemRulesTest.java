@@ -65,7 +65,14 @@ class ProblemRulesTest {
                     symptoms,
                     refusals,
                     List.of(),
-                    new HostFacts("1.0", -1, stalledMillis, certificates, security, jobs),
+                    new HostFacts(
+                            "1.0",
+                            -1,
+                            stalledMillis,
+                            certificates,
+                            security,
+                            jobs,
+                            /* resources= */ null),
                     /* failures= */ null,
                     relays);
         }
@@ -173,7 +180,10 @@ class ProblemRulesTest {
         assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
                 .isEqualTo("Requests for v0 keep failing on n1: it is late.");
 
-        second.replicas = List.of(new HealthReport.Replica(1, true, List.of(1L, 2L, 3L), 9, 5, ""));
+        second.replicas =
+                List.of(
+                        new HealthReport.Replica(
+                                1, true, List.of(1L, 2L, 3L), 9, 5, "", null, null));
         second.sees(Symptoms.Kind.UNAPPLIED, 1, 11);
         assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
                 .contains("the leader on n2 applies no entries");

@@ -5,10 +5,9 @@ import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.GroupId;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -59,7 +58,7 @@ public final class SimSnapshots {
             checkpoint.writeTo(all::write);
         }
         byte[] bytes = all.toByteArray();
-        Content content = new Content(Bytes.copyOf(bytes), sha256(bytes));
+        Content content = new Content(Bytes.copyOf(bytes), Checksums.sha256(Bytes.wrap(bytes)));
         taken++;
         served.computeIfAbsent(group, _ -> new TreeMap<>()).put(name(content.sha256()), content);
         return content;
@@ -168,13 +167,5 @@ public final class SimSnapshots {
             text.append((char) (sha256.at(i) & 0xff));
         }
         return text.toString();
-    }
-
-    private static Bytes sha256(byte[] bytes) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.storage.journal;
 
 import dev.quorate.storage.Disk;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Header of a segment: its owner, and the end of the previous segment.
@@ -39,7 +39,7 @@ public record SegmentHeader(
         out.putLong(cluster.high()).putLong(cluster.low()).putLong(node.value());
         out.putLong(sequence).putLong(previousSequence).putLong(previousEnd);
         out.putLong(oldestSequence).putLong(fileBytes);
-        out.putInt(CRC_AT, crc(out.array()));
+        out.putInt(CRC_AT, Checksums.crc32c(ByteBuffer.wrap(out.array())));
         return out.flip();
     }
 
@@ -53,7 +53,9 @@ public record SegmentHeader(
         ByteBuffer header = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         int stored = header.getInt(CRC_AT);
         header.putInt(CRC_AT, 0);
-        if (stored != crc(bytes) || header.getLong(0) != MAGIC || header.getLong(32) <= 0) {
+        if (stored != Checksums.crc32c(ByteBuffer.wrap(bytes))
+                || header.getLong(0) != MAGIC
+                || header.getLong(32) <= 0) {
             return null;
         }
         if (header.getInt(8) != VERSION) {
@@ -76,12 +78,6 @@ public record SegmentHeader(
         ByteBuffer seed = ByteBuffer.allocate(32).order(ByteOrder.LITTLE_ENDIAN);
         seed.putLong(cluster.high()).putLong(cluster.low());
         seed.putLong(node.value()).putLong(sequence);
-        return crc(seed.array());
-    }
-
-    private static int crc(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
+        return Checksums.crc32c(ByteBuffer.wrap(seed.array()));
     }
 }

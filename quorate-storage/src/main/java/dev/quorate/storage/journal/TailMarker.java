@@ -1,9 +1,9 @@
 package dev.quorate.storage.journal;
 
 import dev.quorate.storage.Disk;
+import dev.quorate.types.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
 
 /// File that records the newest segment, and the position up to which it was forced when the lane
 /// last became idle. This reveals the loss of a whole segment file or of its end. Two slots are
@@ -79,7 +79,7 @@ public final class TailMarker {
         latest = new Statement(latest.generation + 1, sequence, offset);
         ByteBuffer slot = ByteBuffer.allocate(CONTENT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         slot.putLong(MAGIC).putLong(latest.generation).putLong(sequence).putLong(offset);
-        slot.putInt(crc(slot)).putInt(0).flip();
+        slot.putInt(Checksums.crc32c(slot.slice(0, CRC_AT))).putInt(0).flip();
         disk.write(FILE, latest.generation % 2 * SLOT_BYTES, slot);
         disk.force(FILE);
     }
@@ -89,16 +89,10 @@ public final class TailMarker {
         boolean sound =
                 file.read(at, slot) == CONTENT_BYTES
                         && slot.getLong(0) == MAGIC
-                        && slot.getInt(CRC_AT) == crc(slot)
+                        && slot.getInt(CRC_AT) == Checksums.crc32c(slot.slice(0, CRC_AT))
                         && slot.getLong(16) > 0;
         return sound
                 ? new Statement(slot.getLong(8), slot.getLong(16), slot.getLong(24))
                 : new Statement(0, 0, 0);
-    }
-
-    private static int crc(ByteBuffer slot) {
-        CRC32C crc = new CRC32C();
-        crc.update(slot.slice(0, CRC_AT));
-        return (int) crc.getValue();
     }
 }

@@ -2,11 +2,11 @@ package dev.quorate.storage.snapshot;
 
 import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.GroupId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /// Writes one snapshot as a stream of chunks and computes its digest. Holds one chunk in memory.
@@ -17,7 +17,7 @@ final class ChunkWriter {
 
     private final Disk disk;
     private final String file;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Checksums.newSha256();
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer frame = SnapshotFormat.frame();
     private long chunk;
@@ -120,14 +120,6 @@ final class ChunkWriter {
             }
             digest.update(frame.slice(SnapshotFormat.FRAME_BYTES, length));
             chunk++;
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.Background;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.Feature;
 import dev.quorate.wire.FeatureSet;
@@ -26,7 +27,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -231,9 +231,7 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     }
 
     private static boolean isSound(Arrived arrived) {
-        CRC32C crc = new CRC32C();
-        crc.update(arrived.bytes().duplicate());
-        return (int) crc.getValue() == arrived.crc32c();
+        return Checksums.crc32c(arrived.bytes().duplicate()) == arrived.crc32c();
     }
 
     private BulkFailure damaged(String what) {

@@ -14,6 +14,7 @@ import dev.quorate.transport.bulk.BulkFrames.Request;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.Background;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.NodeId;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -22,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,9 +155,7 @@ public final class ServedTransfer implements TransferReader.End {
             int length = buffer.remaining();
             awaitCredit(length);
             awaitPace(length);
-            CRC32C crc = new CRC32C();
-            crc.update(buffer.duplicate());
-            write(new Chunk(offset, (int) crc.getValue(), buffer));
+            write(new Chunk(offset, Checksums.crc32c(buffer.duplicate()), buffer));
             offset += length;
             buffer.clear();
         }

@@ -1,6 +1,7 @@
 package dev.quorate.transport.tls;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -49,7 +50,7 @@ public final class Certificates {
 
     /// Derives a positive serial number from the certified content.
     static BigInteger serial(Bytes... parts) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Checksums.newSha256();
         for (Bytes part : parts) {
             digest.update((byte) part.length());
             digest.update(part.asBuffer());
@@ -60,35 +61,21 @@ public final class Certificates {
 
     /// SHA-256 of a key's SubjectPublicKeyInfo: the pin.
     public static Bytes spkiSha256(PublicKey key) {
-        return Bytes.wrap(sha256().digest(key.getEncoded()));
+        return Bytes.wrap(Checksums.newSha256().digest(key.getEncoded()));
     }
 
     /// SHA-256 of a certificate: identifies it in group 0 and in join tokens.
     public static Bytes sha256(X509Certificate certificate) {
         try {
-            return Bytes.wrap(sha256().digest(certificate.getEncoded()));
+            return Bytes.wrap(Checksums.newSha256().digest(certificate.getEncoded()));
         } catch (CertificateException e) {
             throw new IllegalStateException("a certificate cannot be encoded: " + e, e);
         }
     }
 
-    public static Bytes sha256(Bytes content) {
-        MessageDigest digest = sha256();
-        digest.update(content.asBuffer());
-        return Bytes.wrap(digest.digest());
-    }
-
     /// The first digits of a hash, for messages and file names.
     public static String brief(Bytes hash) {
         return HexFormat.of().formatHex(hash.toByteArray(), 0, Math.min(8, hash.length()));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no SHA-256", e);
-        }
     }
 
     /// Whether the key is on P-256, the only supported curve.

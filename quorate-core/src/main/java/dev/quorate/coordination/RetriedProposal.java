@@ -71,6 +71,7 @@ final class RetriedProposal {
 
     private void send() {
         if (open++ > 0) {
+            // not a Backoff: this is a timeout for attempts that stay open, not a pause
             resendNanos = Math.min(2 * resendNanos, ATTEMPT_NANOS_MAX);
         }
         nextNanos = context.nanos + resendNanos;

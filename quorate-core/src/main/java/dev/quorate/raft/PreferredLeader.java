@@ -65,6 +65,7 @@ final class PreferredLeader {
             backoff.reset();
         }
         hasTried = true;
+        // no jitter: only the one leader of a group hands it over
         waitUntilNanos = nowNanos + backoff.nextCeilingNanos();
     }
 }

@@ -182,6 +182,7 @@ final class SnapshotInstaller {
         if (backoff == null || now.nanos() - waitUntilNanos > most) {
             backoff = new Backoff(least, most);
         }
+        // no jitter: the next attempt also waits for the leader's next offer
         waitUntilNanos = now.nanos() + backoff.nextCeilingNanos();
     }
 

@@ -4,7 +4,8 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 
 /// Stops the timer of a service whose `wake` throws or makes no progress, and retries it with
-/// exponential backoff in log time. From cluster version 5 on it is part of the replicated state.
+/// exponential backoff in log time. From cluster version 5 on it is part of the replicated state,
+/// so it has no jitter and derives each pause from the stored count.
 final class ServiceTimer {
     /// Wakes in a row without progress after which the timer stops.
     static final int STALLS_MAX = 500;

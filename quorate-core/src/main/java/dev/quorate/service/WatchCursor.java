@@ -56,6 +56,7 @@ public final class WatchCursor {
     private boolean asksLeader;
     private boolean waits;
     private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+    private long entropy;
     private long behindNanos;
 
     // the group of the last reply
@@ -65,6 +66,15 @@ public final class WatchCursor {
     ///
     /// @param epoch 0 for the present one
     public WatchCursor(long epoch, long index) {
+        this(epoch, index, /* entropy= */ 0);
+    }
+
+    /// Starts after a position, with a jitter of its own: the watches of a group fail together.
+    ///
+    /// @param entropy a number that differs between watches
+    /// @hidden
+    public WatchCursor(long epoch, long index, long entropy) {
+        this.entropy = entropy;
         this.epoch = epoch;
         this.index = index;
     }
@@ -134,6 +144,6 @@ public final class WatchCursor {
 
     private Step.Pause backOff() {
         waits = false;
-        return new Step.Pause(backoff.nextCeilingNanos());
+        return new Step.Pause(backoff.nextNanos(entropy++));
     }
 }

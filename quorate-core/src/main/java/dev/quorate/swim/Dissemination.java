@@ -58,6 +58,7 @@ final class Dissemination {
         }
         if (!self.isLeaving() && now.nanos() - nextSyncNanos >= 0) {
             nextSyncNanos = now.nanos() + syncPauseNanos + random.nextLong(syncPauseNanos / 4 + 1);
+            // not a Backoff: nothing has failed; syncs are only more frequent after a start
             syncPauseNanos = Math.min(2 * syncPauseNanos, config.timing().syncInterval().toNanos());
             if (!isolation.isSilent(now)) {
                 for (MemberRecord partner :

@@ -195,6 +195,13 @@ class WatchCursorTest {
     }
 
     @Test
+    void watchesThatFailTogetherPauseForDifferentTimes() {
+        assertThat(Stream.of(1, 2, 3).map(entropy -> new WatchCursor(2, 5, entropy).next(1, true)))
+                .hasOnlyElementsOfType(Step.Pause.class)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void aPositionAheadOfTheRoutingWaitsForALimitedTime() {
         WatchCursor cursor = new WatchCursor(2, 5);
 

@@ -245,7 +245,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
-        WatchCursor cursor = new WatchCursor(position.epoch(), position.index());
+        WatchCursor cursor = new WatchCursor(position.epoch(), position.index(), scheduler.nanos());
         while (!loop.isStopped()) {
             execute(cursor.next(source.epoch(), source.canFollow()), cursor);
         }

@@ -14,6 +14,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.ServiceHost;
+import dev.quorate.types.Backoff;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -61,6 +62,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private final AtomicBoolean isTroubleLogged = new AtomicBoolean();
     private boolean isPolling;
     private boolean isProposing;
+    private final Backoff backoff = new Backoff(4 * POLL_NANOS, REFUSED_PAUSE_NANOS);
+    private long pauseNanos = POLL_NANOS;
     private long proposeAtNanos;
     private int refusals;
     private volatile boolean isHolding;
@@ -286,13 +289,16 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         isProposing = false;
         if (outcome instanceof Outcome.Applied) {
             refusals = 0;
+            backoff.reset();
+            pauseNanos = POLL_NANOS;
         } else if (outcome instanceof Outcome.Rejected refusal
                 && refusal.code() == Outcome.Code.REFUSED) {
-            refusals++;
+            if (++refusals >= REFUSALS_MAX) {
+                backoff.clamp(REFUSED_PAUSE_NANOS, REFUSED_PAUSE_NANOS);
+            }
+            pauseNanos = backoff.nextNanos(scheduler.nanos() + self.node().value());
         }
-        proposeAtNanos =
-                scheduler.nanos()
-                        + (refusals < REFUSALS_MAX ? POLL_NANOS << refusals : REFUSED_PAUSE_NANOS);
+        proposeAtNanos = scheduler.nanos() + pauseNanos;
     }
 
     @Override

@@ -62,7 +62,7 @@ final class SimWatcher {
         expected = audit.changesOf(key);
         random = world.random.fork();
         epoch = routing.epochOf(key.vshard());
-        cursor = new WatchCursor(epoch, 0);
+        cursor = new WatchCursor(epoch, 0, key.vshard().value());
     }
 
     /// Whether it has every change so far, or has ended.

@@ -14,6 +14,7 @@ import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
@@ -49,6 +50,7 @@ final class ClusterHarness {
     private long boots;
     private @Nullable List<Runnable> held;
     private @Nullable List<Runnable> heldEntries;
+    private final List<CoordinatorEffect> transactionSteps = new ArrayList<>();
     private final List<Long> forwardedIds = new ArrayList<>();
     private final List<Trace.InvariantBroken> halts = new ArrayList<>();
     private boolean mayHalt;
@@ -371,7 +373,12 @@ final class ClusterHarness {
         return List.copyOf(forwardedIds);
     }
 
-    /// Inputs and effects of all nodes since [#startTrace], without heartbeats.
+    /// Inputs and effects of all nodes since [#startTrace], without heartbeats. What the
+    /// coordinators of all nodes have told the code that runs bodies.
+    List<CoordinatorEffect> transactionSteps() {
+        return transactionSteps;
+    }
+
     List<String> trace() {
         return List.copyOf(trace);
     }
@@ -410,6 +417,11 @@ final class ClusterHarness {
             nowMillis++;
             nodes.values().forEach(this::turn);
         }
+    }
+
+    /// Lets time pass without a turn of any node.
+    void skipMillis(int millis) {
+        nowMillis += millis;
     }
 
     private static boolean knowsLeaders(HarnessNode node) {
@@ -509,6 +521,7 @@ final class ClusterHarness {
                     throw new AssertionError("request " + requestId + " was answered twice");
                 }
             }
+            case NodeEffect.Transact(CoordinatorEffect step) -> transactionSteps.add(step);
             case NodeEffect.Traced(Trace trace) -> {
                 if (trace instanceof Trace.InvariantBroken halt) {
                     if (!mayHalt) {
@@ -521,7 +534,6 @@ final class ClusterHarness {
                     NodeEffect.MetadataApplied _,
                     NodeEffect.LeaderChanged _,
                     NodeEffect.Dismissed _,
-                    NodeEffect.Transact _,
                     NodeEffect.ConfigurationChanged _,
                     NodeEffect.ReleaseSnapshot _,
                     NodeEffect.DropFetched _ -> {}

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.lane.LaneLog;
@@ -57,6 +58,10 @@ final class HarnessNode implements LogStore, ReplicaList, MetadataStore {
     private @Nullable GroupId destroyed;
     MetadataSnapshot kept;
     NodeCore core;
+
+    /// Opens the machines that are not open yet.
+    StateMachineFactory factory = CommandList::new;
+
     private JournalWorker journal;
     private StateMachineWorker stateMachines;
     private MetadataWorker metadata;
@@ -73,7 +78,7 @@ final class HarnessNode implements LogStore, ReplicaList, MetadataStore {
         journal = new JournalWorker(this, this, this::post, log);
         stateMachines =
                 new MachineWorkers(
-                                CommandList::new,
+                                group -> factory.open(group),
                                 snapshots,
                                 StateStore.NONE,
                                 CheckResources.WITHOUT_FILES,

@@ -127,6 +127,28 @@ class ProblemRulesTest {
     }
 
     @Test
+    void aGroupThatOthersLackIsRemovedOnlyIfTheirMetadataIsLater() {
+        // the others may not have created their replicas yet
+        hostOnlyGroupZero(view.index());
+        assertThat(stopOfFirst().cause()).contains("g1, g2 will have no majority");
+
+        hostOnlyGroupZero(view.index() + 1);
+        assertThat(stopOfFirst()).isEqualTo(StopVerdict.SAFE);
+    }
+
+    private void hostOnlyGroupZero(long index) {
+        HealthReport.Replica replica =
+                new HealthReport.Replica(
+                        0, false, List.of(1L, 2L, 3L), index, index, "", null, null);
+        nodes.forEach(node -> node.replicas = List.of(replica));
+    }
+
+    private StopVerdict stopOfFirst() {
+        return Probes.safeToStop(
+                new NodeId(first.id), view, nodes.stream().map(Reporter::report).toList());
+    }
+
+    @Test
     void aRelayedLinkIsNamedWithItsRelayAlsoByOtherNodes() {
         second.relays = List.of(new HealthReport.RelayedPeer(3, 1, 3_000));
         assertThat(problems()).isEmpty();

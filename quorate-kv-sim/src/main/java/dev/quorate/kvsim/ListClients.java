@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kvsim.AppendHistory.Call;
 import dev.quorate.kvsim.SlotListMachine.Op;
 import dev.quorate.node.RejectedException;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -321,9 +321,7 @@ final class ListClients {
                                                     failure instanceof Refusal refusal
                                                             ? refusal.reads
                                                             : reads,
-                                                    failure instanceof CompletionException
-                                                            ? failure.getCause()
-                                                            : failure);
+                                                    KeyTransactions.causeOf(failure));
                                             waiting.remove(process);
                                             then.run();
                                         }));

@@ -17,6 +17,7 @@ import java.net.DatagramSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -197,7 +198,7 @@ class HostileBytesTest {
     }
 
     private Hello hello() {
-        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw");
+        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), 0);
     }
 
     private static ByteBuffer lane(int lane) {

@@ -185,13 +185,24 @@ class RefusalTest {
     void helloOfAnotherClusterIsRefused() throws Exception {
         Hello valid = hello(N2, 1);
         Hello foreign =
-                new Hello(1, 1, 0, new ClusterId(1, 1), N2, 1, valid.nonce(), valid.build());
+                new Hello(
+                        1,
+                        1,
+                        0,
+                        new ClusterId(1, 1),
+                        N2,
+                        1,
+                        valid.nonce(),
+                        valid.build(),
+                        0,
+                        List.of(),
+                        0);
         refusedAtHello(foreign, "it belongs to cluster 00000000000000010000000000000001");
     }
 
     @Test
     void helloOfAnotherProtocolIsRefused() throws Exception {
-        Hello later = new Hello(2, 3, 0, cluster.id, N2, 1, 1, "later");
+        Hello later = new Hello(2, 3, 0, cluster.id, N2, 1, 1, "later", 0, List.of(), 0);
         refusedAtHello(later, "it supports protocol 2 to 3, this node 1 to 1");
     }
 
@@ -204,7 +215,7 @@ class RefusalTest {
     @Test
     void secondNodeAtTheSameBootEpochIsRefused() throws Exception {
         sendOnce(hello(N2, 5));
-        Hello clone = new Hello(1, 1, 0, cluster.id, N2, 5, 77, "clone");
+        Hello clone = new Hello(1, 1, 0, cluster.id, N2, 5, 77, "clone", 0, List.of(), 0);
         refusedAtHello(clone, "two processes run as n2 at boot epoch 5");
     }
 
@@ -287,7 +298,7 @@ class RefusalTest {
     }
 
     private Hello hello(NodeId node, long bootEpoch) {
-        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw");
+        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw", 0, List.of(), 0);
     }
 
     private static ByteBuffer lane(int lane) {

@@ -81,7 +81,7 @@ class TcpRefusalTest {
 
     @Test
     void helloOfAnotherClusterIsRefused() throws Exception {
-        Hello foreign = new Hello(1, 1, 0, new ClusterId(1, 1), N2, 1, 1, "raw");
+        Hello foreign = new Hello(1, 1, 0, new ClusterId(1, 1), N2, 1, 1, "raw", 0, List.of(), 0);
         refused(cluster.identity(N2), foreign.frame(), "it belongs to cluster 0000");
     }
 
@@ -169,6 +169,6 @@ class TcpRefusalTest {
     }
 
     private Hello hello(NodeId node, long bootEpoch) {
-        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw");
+        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw", 0, List.of(), 0);
     }
 }

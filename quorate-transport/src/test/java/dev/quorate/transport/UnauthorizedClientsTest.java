@@ -253,7 +253,7 @@ class UnauthorizedClientsTest {
     }
 
     private ByteBuffer hello() {
-        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw").frame();
+        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), 0).frame();
     }
 
     private static int freePort() throws IOException {

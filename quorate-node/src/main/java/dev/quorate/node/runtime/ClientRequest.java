@@ -27,16 +27,6 @@ public record ClientRequest(
         @Nullable Consumer<WriteTimes> times) {
     private static final int OVERHEAD_BYTES = 64;
 
-    /// A request whose times are not needed.
-    ClientRequest(
-            long requestId,
-            NodeInput input,
-            CompletableFuture<Outcome> reply,
-            Executor callbacks,
-            long sinceNanos) {
-        this(requestId, input, reply, callbacks, sinceNanos, /* times= */ null);
-    }
-
     /// Approximate memory while the request is queued, in bytes.
     int bytes() {
         return OVERHEAD_BYTES

@@ -109,6 +109,7 @@ class MailboxTest {
                         id, new GroupId(1), Bytes.wrap(new byte[bytes]), 0, Reach.FORWARD),
                 new CompletableFuture<>(),
                 Runnable::run,
-                0);
+                0,
+                /* times= */ null);
     }
 }

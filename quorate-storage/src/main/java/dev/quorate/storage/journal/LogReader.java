@@ -99,7 +99,7 @@ public final class LogReader {
                 && buffer.getLong(at + RecordFormat.HEADER_BYTES + 8) == index;
     }
 
-    private static ByteBuffer allocate(int bytes) {
+    static ByteBuffer allocate(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

@@ -15,7 +15,7 @@ public final class SegmentScan {
     private final int seed;
     private final long limit;
     private final CRC32C crc = new CRC32C();
-    private ByteBuffer buffer = allocate(BUFFER_BYTES);
+    private ByteBuffer buffer = LogReader.allocate(BUFFER_BYTES);
     private long bufferOffset;
     private long offset;
     private int length;
@@ -145,7 +145,7 @@ public final class SegmentScan {
         }
         if (offset < bufferOffset || offset + count > bufferOffset + buffer.limit()) {
             if (count > buffer.capacity()) {
-                buffer = allocate(count);
+                buffer = LogReader.allocate(count);
             }
             bufferOffset = offset;
             buffer.clear().limit((int) Math.min(buffer.capacity(), limit - offset));
@@ -153,9 +153,5 @@ public final class SegmentScan {
             buffer.position(0).limit(read);
         }
         return offset + count <= bufferOffset + buffer.limit();
-    }
-
-    private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

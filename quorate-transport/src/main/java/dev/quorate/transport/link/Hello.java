@@ -62,30 +62,6 @@ public record Hello(
     private static final int EXTENSION_HEADER_BYTES = 1 + 2;
     private static final int FIXED_BYTES = 1 + 2 + 2 + 8 + 16 + 8 + 8 + 8 + 1;
 
-    /// Creates a hello without bulk transfers and earlier boots.
-    public Hello(
-            int protocolMin,
-            int protocolMax,
-            long features,
-            ClusterId cluster,
-            NodeId node,
-            long bootEpoch,
-            long nonce,
-            String build) {
-        this(
-                protocolMin,
-                protocolMax,
-                features,
-                cluster,
-                node,
-                bootEpoch,
-                nonce,
-                build,
-                0,
-                List.of(),
-                0);
-    }
-
     public Hello {
         earlier = List.copyOf(earlier);
     }

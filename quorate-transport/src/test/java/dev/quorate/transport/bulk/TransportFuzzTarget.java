@@ -55,7 +55,8 @@ public enum TransportFuzzTarget implements FuzzTarget {
 
         @Override
         public List<byte[]> seeds() {
-            Hello plain = new Hello(1, 2, 3, CLUSTER, new NodeId(2), 5, 6, "build 1");
+            Hello plain =
+                    new Hello(1, 2, 3, CLUSTER, new NodeId(2), 5, 6, "build 1", 0, List.of(), 0);
             return List.of(
                     remaining(plain.frame().position(Integer.BYTES)),
                     remaining(plain.withBulkPort(4711).frame().position(Integer.BYTES)));

@@ -37,7 +37,7 @@ class WireTest {
 
     @Test
     void encodingOfHelloIsStable() throws Exception {
-        Hello hello = new Hello(1, 2, 3, CLUSTER, N2, 5, 6, "b1");
+        Hello hello = new Hello(1, 2, 3, CLUSTER, N2, 5, 6, "b1", 0, List.of(), 0);
         ByteBuffer frame = hello.frame();
         assertThat(HexFormat.of().formatHex(bytes(frame)))
                 .isEqualTo(
@@ -58,7 +58,8 @@ class WireTest {
 
     @Test
     void bulkPortIsReadAfterUnknownExtensions() throws Exception {
-        Hello hello = new Hello(1, 2, 3, CLUSTER, N2, 5, 6, "b1").withBulkPort(51_234);
+        Hello hello =
+                new Hello(1, 2, 3, CLUSTER, N2, 5, 6, "b1", 0, List.of(), 0).withBulkPort(51_234);
         byte[] frame = bytes(hello.frame());
         assertThat(HexFormat.of().formatHex(frame)).startsWith("3d000000").endsWith("01020022c8");
         assertThat(Hello.decode(ByteBuffer.wrap(frame, 4, frame.length - 4))).isEqualTo(hello);
@@ -76,12 +77,15 @@ class WireTest {
         assertThat(HexFormat.of().formatHex(bytes(frame))).endsWith("0302000300");
         assertThat(Hello.decode(frame.position(4).slice())).isEqualTo(hello);
         assertThat(hello.clusterVersionLimit()).isEqualTo(3);
-        assertThat(new Hello(1, 2, 0, CLUSTER, N2, 5, 6, "old").clusterVersionLimit()).isEqualTo(1);
+        assertThat(
+                        new Hello(1, 2, 0, CLUSTER, N2, 5, 6, "old", 0, List.of(), 0)
+                                .clusterVersionLimit())
+                .isEqualTo(1);
     }
 
     @Test
     void helloOfALaterVersionMayBeLonger() throws Exception {
-        Hello hello = new Hello(1, 9, 3, CLUSTER, N2, 5, 6, "later");
+        Hello hello = new Hello(1, 9, 3, CLUSTER, N2, 5, 6, "later", 0, List.of(), 0);
         ByteBuffer frame = hello.frame();
         ByteBuffer longer = ByteBuffer.allocate(frame.remaining() + 100);
         longer.put(frame.position(4)).position(0);
@@ -206,18 +210,21 @@ class WireTest {
     @Test
     void lowerOrCopiedBootEpochIsRefused() throws Exception {
         PeerBoots boots = new PeerBoots();
-        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 4, 1, ""), 0);
-        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 2, ""), 0);
-        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 2, ""), 0);
-        boots.see(new Hello(1, 1, 0, CLUSTER, N2, 1, 9, ""), 0);
-        assertThatThrownBy(() -> boots.see(new Hello(1, 1, 0, CLUSTER, N1, 4, 1, ""), 0))
+        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 4, 1, "", 0, List.of(), 0), 0);
+        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 2, "", 0, List.of(), 0), 0);
+        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 2, "", 0, List.of(), 0), 0);
+        boots.see(new Hello(1, 1, 0, CLUSTER, N2, 1, 9, "", 0, List.of(), 0), 0);
+        assertThatThrownBy(() ->
+                        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 4, 1, "", 0, List.of(), 0), 0))
                 .hasMessageContaining("rolled back");
-        assertThatThrownBy(() -> boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 3, ""), 0))
+        assertThatThrownBy(() ->
+                        boots.see(new Hello(1, 1, 0, CLUSTER, N1, 5, 3, "", 0, List.of(), 0), 0))
                 .hasMessageContaining("copied");
     }
 
     private static void decodeRandomBytes(Random random) {
-        byte[] valid = bytes(new Hello(1, 1, 0, CLUSTER, N1, 1, 1, "test").frame());
+        byte[] valid =
+                bytes(new Hello(1, 1, 0, CLUSTER, N1, 1, 1, "test", 0, List.of(), 0).frame());
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(120)];
             random.nextBytes(bytes);

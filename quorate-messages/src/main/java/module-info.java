@@ -1,9 +1,10 @@
 import org.jspecify.annotations.NullMarked;
 
-/// The messages of entities.
+/// What nodes and clients share: the messages of entities, and locks.
 @NullMarked
 module dev.quorate.message {
     requires static transitive org.jspecify;
 
+    exports dev.quorate.lock;
     exports dev.quorate.message;
 }

@@ -45,6 +45,9 @@ module dev.quorate.node {
             dev.quorate.entities,
             dev.quorate.rows,
             quorate.app;
+    exports dev.quorate.node.remote to
+            dev.quorate.kv,
+            dev.quorate.sim;
     exports dev.quorate.node.transaction to
             dev.quorate.entities,
             dev.quorate.kv,

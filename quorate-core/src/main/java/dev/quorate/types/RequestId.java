@@ -39,6 +39,14 @@ public record RequestId(long high, long low) implements Comparable<RequestId> {
         return create(nowMillis - longest.minus(life).toMillis(), random);
     }
 
+    /// The id with this expiry, to the millisecond, and 80 of these bits.
+    ///
+    /// @hidden
+    public static RequestId expiringAt(long micros, long someBits, long low) {
+        long millis = (micros - VALID_MICROS) / 1_000;
+        return new RequestId(millis << TIME_SHIFT | (someBits & ((1L << TIME_SHIFT) - 1)), low);
+    }
+
     /// Parses what [#toString()] returned.
     ///
     /// @throws IllegalArgumentException if it is not a request id

@@ -144,6 +144,13 @@ public final class Entity<S> {
         return type.version();
     }
 
+    /// The entity of a definition.
+    ///
+    /// @hidden
+    public static Entity<?> ofType(EntityType type) {
+        return new Entity<Object>(type);
+    }
+
     /// The definition.
     ///
     /// @hidden

@@ -20,12 +20,13 @@ public final class EntityFormats {
     private final JsonFormats json;
     private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
 
-    EntityFormats(List<Module> modules) {
+    /// Creates the formats with further modules of Jackson.
+    public EntityFormats(List<Module> modules) {
         json = new JsonFormats(modules);
     }
 
     /// For what a program must understand completely, because it may write it back.
-    StoredType strict(Class<?> type, String what) {
+    public StoredType strict(Class<?> type, String what) {
         if (type.getTypeParameters().length > 0) {
             throw new EntityException(
                     EntityException.Kind.UNSTORABLE,
@@ -37,7 +38,8 @@ public final class EntityFormats {
         return StoredType.of(what, codec(typeOf(type), what).strict(), EntityLimits.VALUE_BYTES);
     }
 
-    StoredType reply(Class<?> message, String what, int bytesMax) {
+    /// The format of the replies to a class of messages.
+    public StoredType reply(Class<?> message, String what, int bytesMax) {
         JavaType[] declared = typeOf(message).findTypeParameters(Message.class);
         return StoredType.of(what, codec(declared[0], what), bytesMax);
     }

@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -46,6 +47,13 @@ public interface Cluster {
 
     /// Queries over many vShards; null if this is no node.
     default @Nullable Queries queries() {
+        return null;
+    }
+
+    /// The calls of clients that are not nodes; null if this is no node.
+    ///
+    /// @hidden
+    default @Nullable RemoteCalls remote() {
         return null;
     }
 

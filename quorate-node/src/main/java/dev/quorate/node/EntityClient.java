@@ -12,6 +12,7 @@ import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.Outcomes;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.Objects;

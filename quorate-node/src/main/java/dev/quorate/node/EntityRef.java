@@ -6,13 +6,14 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.EventContent;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
+import dev.quorate.message.Recipient;
 import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.Outcomes;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -34,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// - an [dev.quorate.entity.EntityException] if the message cannot be executed;
 /// - a [RejectedException] if the cluster has not applied this call, and never will;
 /// - an [UnknownException] if that is not known. With [#once(String)] the call may be repeated.
-public final class EntityRef {
-    private static final Duration KEPT = Duration.ofDays(1);
+public final class EntityRef implements Recipient {
     private static final Duration KEPT_MAX = Duration.ofDays(3_660);
 
     private final EntityClient client;
@@ -73,6 +73,7 @@ public final class EntityRef {
     /// Another deadline than 5 seconds, also for a read that waits.
     ///
     /// @param deadline at most half an hour
+    @Override
     public EntityRef withDeadline(Duration deadline) {
         Session.requireLimit(deadline);
         return with(new Options(deadline, options.level, options.id, options.once));
@@ -84,8 +85,9 @@ public final class EntityRef {
     }
 
     /// Like [#once(String, Duration)], for a day.
+    @Override
     public EntityRef once(String idempotencyKey) {
-        return once(idempotencyKey, KEPT);
+        return once(idempotencyKey, EntityRequest.Once.KEPT);
     }
 
     /// Applies a write once for all calls to this entity with the caller's own key, such as an HTTP
@@ -94,9 +96,6 @@ public final class EntityRef {
     ///
     /// @param kept how long the result stays on disk; from a second to ten years
     public EntityRef once(String idempotencyKey, Duration kept) {
-        if (EntityLimits.requireKey(idempotencyKey, "the idempotency key").isEmpty()) {
-            throw new IllegalArgumentException("an idempotency key must not be empty");
-        }
         if (kept.toSeconds() < 1 || kept.compareTo(KEPT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "a result is kept between a second and ten years: " + kept);
@@ -106,7 +105,7 @@ public final class EntityRef {
                         options.limit,
                         options.level,
                         null,
-                        new EntityRequest.Once(idempotencyKey, kept.toNanos() / 1_000)));
+                        EntityRequest.Once.of(idempotencyKey, kept)));
     }
 
     /// Applies a write once for all calls with this id, while it is valid; see
@@ -116,11 +115,13 @@ public final class EntityRef {
     }
 
     /// Sends a message, and waits for its reply.
+    @Override
     public <R extends @Nullable Object> R ask(Message<R> message) {
         return client.await(askAsync(message), options.limit);
     }
 
     /// Like [#ask], without blocking. Concurrent messages have no order.
+    @Override
     public <R extends @Nullable Object> CompletableFuture<R> askAsync(Message<R> message) {
         EntityCall<R> call;
         try {

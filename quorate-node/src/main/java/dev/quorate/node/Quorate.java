@@ -23,9 +23,12 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
+import dev.quorate.node.remote.RemoteCalls;
+import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.RequestGateway;
@@ -53,6 +56,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +88,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final ClusterMetadata metadata;
     private final HealthMonitor health;
     private final EntityClient entities;
+    private final RemoteCalls remote;
 
     private Quorate(QuorateConfig config, NodeParts parts, StateMachineFactory factory) {
         this.config = config;
@@ -107,6 +112,14 @@ public final class Quorate implements Cluster, AutoCloseable {
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session());
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
+        LongSupplier logMicros = parts.groupZero()::nowMicros;
+        BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
+        remote =
+                new RemoteCalls(
+                        new RemoteData(
+                                this, client, entities.session, budget, logMicros, () -> this),
+                        null,
+                        logMicros);
         metadata = new ClusterMetadata(parts.appliers(), queries);
         health =
                 new HealthMonitor(
@@ -282,6 +295,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             }
 
             @Override
+            public RemoteCalls remote() {
+                return remote;
+            }
+
+            @Override
             public Cluster completingOn(Executor another) {
                 return Quorate.this.completingOn(another);
             }
@@ -292,6 +310,20 @@ public final class Quorate implements Cluster, AutoCloseable {
     @Override
     public Queries queries() {
         return queries;
+    }
+
+    /// Offers transactions and queries to clients, in place of earlier ones. Call it before the
+    /// listener for clients starts.
+    public void register(Procedures procedures) {
+        remote.data().register(procedures.byName());
+    }
+
+    /// The calls of clients, for their listener.
+    ///
+    /// @hidden
+    @Override
+    public RemoteCalls remote() {
+        return remote;
     }
 
     /// One entity of a type that the nodes of this cluster host. Every key has one, which begins

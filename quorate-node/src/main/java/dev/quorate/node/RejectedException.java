@@ -1,9 +1,10 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.message.NotAppliedException;
 
 /// The request was not applied and never will be.
-public sealed class RejectedException extends RuntimeException permits ServiceFullException {
+public sealed class RejectedException extends NotAppliedException permits ServiceFullException {
     private static final long serialVersionUID = 1L;
 
     private final transient Outcome.Rejected outcome;

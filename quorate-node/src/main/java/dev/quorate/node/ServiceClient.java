@@ -2,14 +2,13 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.call.OpenSnapshot;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.Outcomes;
+import dev.quorate.node.call.PositionedRead;
+import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.service.ChangesQuery;
-import dev.quorate.service.Codec;
-import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
@@ -19,19 +18,15 @@ import dev.quorate.service.SnapshotQuery;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Access to a service from any node. Thread-safe.
@@ -52,7 +47,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     private final Quorate node;
     private final Session session;
     private final Duration limit;
-    private final BudgetGate budget;
+    private final ServiceRequests<C, Q, A> requests;
 
     ServiceClient(Service<C, Q, A> service, Quorate node) {
         this(service, node, node.shards().session(), Shards.DEFAULT_DEADLINE);
@@ -63,7 +58,12 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         this.node = node;
         this.session = session;
         this.limit = limit;
-        budget = new BudgetGate(node.serviceBudget(), node.shards(), node.scheduler());
+        requests =
+                new ServiceRequests<C, Q, A>(
+                        service,
+                        node,
+                        node.serviceUpgrade(),
+                        new BudgetGate(node.serviceBudget(), node.shards(), node.scheduler()));
     }
 
     /// The same client with another deadline for each read and write than the default of 5 seconds.
@@ -92,9 +92,10 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// Like [#write], without blocking.
     public CompletableFuture<A> writeAsync(String key, C command) {
         CompletableFuture<Outcome> asked =
-                submit(
+                requests.submit(
                         key,
                         command,
+                        limit,
                         (entry, left) -> session.submit(vshard(key), entry, left),
                         refusal -> refusal);
         return GivingUp.on(asked, asked.thenApply(this::result));
@@ -109,9 +110,10 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// Like [#writeOnce], without blocking.
     public CompletableFuture<A> writeOnceAsync(RequestId id, String key, C command) {
         CompletableFuture<Outcome> asked =
-                submit(
+                requests.submit(
                         key,
                         command,
+                        limit,
                         (entry, left) -> session.submitOnce(id, vshard(key), entry, left),
                         // an earlier call may have been applied through another node
                         refusal -> new Outcome.Unknown(refusal.sentence()));
@@ -172,71 +174,12 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     ///   ([dev.quorate.api.NotYet])
     public CompletableFuture<Reading<A>> readAsync(
             String key, Q query, ReadLevel level, Duration deadline) {
-        int version = service.queries().versionOf(query);
-        Bytes payload =
-                new ServiceRequest(service.name(), key, service.queries().encode(query))
-                        .encode(version == 1 ? ServiceRequest.UNVERSIONED : version);
-        CompletableFuture<Reading<A>> reading = new CompletableFuture<>();
-        ask(
-                vshard(key),
-                deadline,
-                time ->
-                        node.serviceUpgrade()
-                                .whenActive(
-                                        new ServiceUpgrade.Need(
-                                                service.name(), version, /* isWrite= */ false),
-                                        time,
-                                        left ->
-                                                node.shards()
-                                                        .ask(
-                                                                vshard(key),
-                                                                payload,
-                                                                level,
-                                                                left,
-                                                                Reach.FORWARD),
-                                        refusal -> refusal),
-                reading);
-        return reading;
-    }
-
-    /// Sends a query, and again if its vShard has moved meanwhile: the index of the reply could
-    /// belong to either log.
-    private void ask(
-            VShardId vshard,
-            Duration deadline,
-            Function<Duration, CompletableFuture<Outcome>> send,
-            CompletableFuture<Reading<A>> reading) {
-        long epoch = node.shards().epochOf(vshard);
-        long sinceNanos = System.nanoTime();
-        CompletableFuture<Outcome> asked = send.apply(deadline);
-        var _ = GivingUp.on(asked, reading);
-        var _ =
-                asked.thenAccept(
-                                outcome -> {
-                                    Outcome.Applied applied = Outcomes.applied(outcome);
-                                    if (epoch == node.shards().epochOf(vshard)) {
-                                        reading.complete(
-                                                new Reading<>(
-                                                        answer(
-                                                                ServiceAnswer.decode(
-                                                                        applied.result())),
-                                                        new Watch.Position(
-                                                                epoch, applied.at().index())));
-                                    } else {
-                                        long leftNanos =
-                                                deadline.toNanos()
-                                                        - (System.nanoTime() - sinceNanos);
-                                        ask(
-                                                vshard,
-                                                Duration.ofNanos(Math.max(1, leftNanos)),
-                                                send,
-                                                reading);
-                                    }
-                                })
-                        .exceptionally(failure -> {
-                            reading.completeExceptionally(failure);
-                            return null;
-                        });
+        CompletableFuture<PositionedRead> asked = requests.ask(key, query, level, deadline);
+        return GivingUp.on(
+                asked,
+                asked.thenApply(read ->
+                        new Reading<A>(
+                                answer(ServiceAnswer.decode(read.result())), read.position())));
     }
 
     /// Watches the commands that are applied to `key`, in whichever group it is. [#watchEvents]
@@ -305,47 +248,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     }
 
     private static VShardId vshard(String key) {
-        return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// Sends a command once all nodes have the version of the service that it needs.
-    ///
-    /// @param unsent the outcome if they do not have it in time
-    private CompletableFuture<Outcome> submit(
-            String key,
-            C command,
-            BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send,
-            Function<Outcome.Rejected, Outcome> unsent) {
-        int version = service.commands().versionOf(command);
-        Bytes entry = encode(key, command, version);
-        return node.serviceUpgrade()
-                .whenActive(
-                        new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ true),
-                        limit,
-                        time ->
-                                budget.submit(
-                                        service.name(),
-                                        vshard(key),
-                                        entry,
-                                        time,
-                                        left -> send.apply(entry, left),
-                                        unsent),
-                        unsent);
-    }
-
-    /// Encodes a command, and checks that it can be decoded: one that cannot would stop all
-    /// replicas.
-    private Bytes encode(String key, C command, int version) {
-        int field = DataVersion.of(version, node.version());
-        Codec<C> codec = DataVersion.codec(service.commands(), field);
-        Bytes payload = codec.encode(command);
-        try {
-            var _ = codec.decode(payload);
-        } catch (IllegalArgumentException malformed) {
-            throw new IllegalArgumentException(
-                    "the command cannot be decoded again: " + malformed.getMessage(), malformed);
-        }
-        return new ServiceRequest(service.name(), key, payload).encode(field);
+        return ServiceRequests.vshardOf(key);
     }
 
     private A result(Outcome write) {

@@ -113,6 +113,15 @@ public final class Session {
         return send(SessionKey.of(id, vshard), vshard, command, limit);
     }
 
+    /// Sends one attempt of a client that has chosen the key. A rejection concerns only this
+    /// attempt: the client combines the outcomes of all (rule C2).
+    ///
+    /// @hidden
+    public CompletableFuture<Outcome> attempt(
+            SessionKey key, VShardId vshard, Bytes command, Duration limit) {
+        return send(key, vshard, command, limit);
+    }
+
     static void requireLimit(Duration limit) {
         if (limit.isNegative() || limit.compareTo(LIMIT_MAX) > 0) {
             throw new IllegalArgumentException(

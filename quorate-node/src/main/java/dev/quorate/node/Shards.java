@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.call.Outcomes;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;

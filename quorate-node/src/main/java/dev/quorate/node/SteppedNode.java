@@ -17,6 +17,8 @@ import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.QueryPorts;
+import dev.quorate.node.remote.RemoteCalls;
+import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.runtime.ClientRequest;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
@@ -56,6 +58,7 @@ public final class SteppedNode implements Cluster {
     private @Nullable Queries queries;
     private @Nullable ServiceBudget budget;
     private @Nullable EntityHost entities;
+    private @Nullable RemoteCalls remote;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -180,6 +183,30 @@ public final class SteppedNode implements Cluster {
         entities = host;
         return new EntityClient(
                 this, clientOf(host), new Session(shards, scheduler, scheduler::randomId));
+    }
+
+    /// Starts the calls of clients, once, after [#startServices].
+    ///
+    /// @param procedures only transactions, because queries need a [Quorate]
+    public void startRemote(StateMachineFactory machines, Procedures procedures) {
+        RemoteData data =
+                new RemoteData(
+                        this,
+                        clientOf(machines),
+                        new Session(shards, scheduler, scheduler::randomId),
+                        budget == null ? null : new BudgetGate(budget, shards, scheduler),
+                        zero::nowMicros,
+                        () -> {
+                            throw new IllegalStateException(
+                                    "a stepped node runs no procedure that is a query");
+                        });
+        data.register(procedures.byName());
+        remote = new RemoteCalls(data, null, zero::nowMicros);
+    }
+
+    @Override
+    public @Nullable RemoteCalls remote() {
+        return remote;
     }
 
     private ClientNode clientOf(StateMachineFactory machines) {

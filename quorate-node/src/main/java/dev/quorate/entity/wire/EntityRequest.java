@@ -10,6 +10,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A log entry or a query about one entity.
@@ -55,7 +56,18 @@ public sealed interface EntityRequest {
     }
 
     /// An idempotency key, and how long its result is kept.
-    record Once(String key, long keptMicros) {}
+    record Once(String key, long keptMicros) {
+        /// The default time.
+        public static final Duration KEPT = Duration.ofDays(1);
+
+        /// Checks a caller's key.
+        public static Once of(String key, Duration kept) {
+            if (EntityLimits.requireKey(key, "the idempotency key").isEmpty()) {
+                throw new IllegalArgumentException("an idempotency key must not be empty");
+            }
+            return new Once(key, kept.toNanos() / 1_000);
+        }
+    }
 
     /// Asks for the events of a key, of all types. The reply is a [dev.quorate.service.WatchReply].
     record Follow(String type, String key, WatchRequest request) implements EntityRequest {}

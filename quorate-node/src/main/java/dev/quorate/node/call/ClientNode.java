@@ -77,7 +77,7 @@ public record ClientNode(
     }
 
     /// Reports the exception of a body's valid run, unless it is an ordinary outcome.
-    void bodyFailed(String place, Throwable failure) {
+    public void bodyFailed(String place, Throwable failure) {
         if (!(failure instanceof RejectedException
                 || failure instanceof Refusal
                 || failure instanceof UnknownException

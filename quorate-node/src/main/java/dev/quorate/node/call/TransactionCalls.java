@@ -104,24 +104,10 @@ public final class TransactionCalls {
             Codec<R> codec,
             Function<Transaction, R> body,
             Duration deadline) {
-        Set<String> used = usedByBody.get(body.getClass());
-        Declared declared = declare(keys, used);
-        int slot = declared.firstSlot();
-        declared.reads().add(TransactionJob.keptResultQuery(id, slot));
         AtomicBoolean isFirst = new AtomicBoolean();
-        Function<KeyWorkspace, Bytes> once =
-                workspace -> {
-                    Bytes kept = workspace.access().keptResult(id, slot);
-                    isFirst.set(kept == null);
-                    if (kept == null) {
-                        kept = resultOf(workspace, used, codec, body);
-                        workspace.access().keepResult(id, slot, kept);
-                    }
-                    return kept;
-                };
         Bytes kept;
         try {
-            kept = await(new Call<>(declared, once, deadline).start(), deadline);
+            kept = attemptOnce(id, keys, codec, body, deadline, isFirst);
         } catch (RejectedException rejected) {
             if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
                 throw rejected;
@@ -135,6 +121,43 @@ public final class TransactionCalls {
             throw refused.toRefusal(formatsOf(refused.type()));
         }
         return codec.decode(BodyScope.valueOf(kept));
+    }
+
+    /// Like [#runOnce], but a rejection concerns only this call.
+    ///
+    /// @return the kept result: an [EntityResult.Refused] or a [ServiceAnswer]
+    public <R extends @Nullable Object> Bytes attemptOnce(
+            RequestId id,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        return attemptOnce(id, keys, codec, body, deadline, new AtomicBoolean());
+    }
+
+    /// @param isFirst is set if no result was kept
+    private <R extends @Nullable Object> Bytes attemptOnce(
+            RequestId id,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline,
+            AtomicBoolean isFirst) {
+        Set<String> used = usedByBody.get(body.getClass());
+        Declared declared = declare(keys, used);
+        int slot = declared.firstSlot();
+        declared.reads().add(TransactionJob.keptResultQuery(id, slot));
+        Function<KeyWorkspace, Bytes> once =
+                workspace -> {
+                    Bytes kept = workspace.access().keptResult(id, slot);
+                    isFirst.set(kept == null);
+                    if (kept == null) {
+                        kept = resultOf(workspace, used, codec, body);
+                        workspace.access().keepResult(id, slot, kept);
+                    }
+                    return kept;
+                };
+        return await(new Call<>(declared, once, deadline).start(), deadline);
     }
 
     private EntityFormats formatsOf(String name) {

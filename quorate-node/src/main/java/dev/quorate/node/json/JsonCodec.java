@@ -160,7 +160,7 @@ record JsonCodec<T extends @Nullable Object>(
         throw new IllegalArgumentException("cannot be read as JSON: " + cause(failure), failure);
     }
 
-    private static String cause(IOException failure) {
+    static String cause(IOException failure) {
         return failure instanceof JsonProcessingException json
                 ? json.getOriginalMessage()
                 : String.valueOf(failure.getMessage());

@@ -46,7 +46,7 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
     }
 
     /// Some sealed classes of the JDK are plain values, whose subclasses are hidden.
-    private static boolean isHierarchy(Class<?> type) {
+    static boolean isHierarchy(Class<?> type) {
         return type.isSealed()
                 && type != ZoneId.class
                 && type != InetAddress.class

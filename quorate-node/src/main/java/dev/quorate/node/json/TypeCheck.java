@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -52,6 +53,7 @@ final class TypeCheck {
     private final List<String> warnings = new ArrayList<>();
     private int version = 1;
     private boolean hasUntyped;
+    private boolean namesClasses;
     private boolean hasBeans;
     private boolean hasMaps;
     private long writtenFields;
@@ -92,6 +94,19 @@ final class TypeCheck {
         return hasUntyped;
     }
 
+    /// Whether the JSON can name a class, which is then loaded.
+    boolean namesClasses() {
+        return namesClasses;
+    }
+
+    private void noteTypeId(Annotated annotated) {
+        JsonTypeInfo tag = annotated.getAnnotation(JsonTypeInfo.class);
+        namesClasses |=
+                tag != null
+                        && (tag.use() == JsonTypeInfo.Id.CLASS
+                                || tag.use() == JsonTypeInfo.Id.MINIMAL_CLASS);
+    }
+
     /// Whether all names in the JSON are those of properties, and none is data.
     boolean hasFixedNames() {
         return !hasMaps && !hasUntyped;
@@ -128,6 +143,8 @@ final class TypeCheck {
             return;
         }
         version = Math.max(version, SinceVersions.ofClass(raw));
+        namesClasses |= raw == Class.class || raw == JavaType.class;
+        noteTypeId(config.introspectClassAnnotations(type).getClassInfo());
         try {
             if (raw.isEnum()) {
                 for (Object constant : raw.getEnumConstants()) {
@@ -227,6 +244,7 @@ final class TypeCheck {
     }
 
     private void visitKey(JavaType key, String path) {
+        namesClasses |= key.hasRawClass(Class.class);
         try {
             readers.findKeyDeserializer(key, null);
         } catch (JsonMappingException _) {
@@ -289,6 +307,7 @@ final class TypeCheck {
                                         property.getAccessor().getAnnotation(Since.class)));
                 version =
                         Math.max(version, SinceVersions.valueOf(member.getAnnotation(Since.class)));
+                noteTypeId(member);
                 if (!member.hasAnnotation(JsonDeserialize.class)
                         && !member.hasAnnotation(JsonTypeInfo.class)) {
                     visit(property.getPrimaryType(), path + "." + property.getName());

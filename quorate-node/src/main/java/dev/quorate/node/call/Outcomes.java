@@ -1,15 +1,17 @@
-package dev.quorate.node;
+package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.UnknownException;
 
 /// Converts outcomes to exceptions.
-final class Outcomes {
+public final class Outcomes {
     private Outcomes() {}
 
     /// The successful outcome.
     ///
     /// @throws RejectedException or [UnknownException] for the others
-    static Outcome.Applied applied(Outcome outcome) {
+    public static Outcome.Applied applied(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied applied -> applied;
             case Outcome.Rejected rejected -> throw new RejectedException(rejected);

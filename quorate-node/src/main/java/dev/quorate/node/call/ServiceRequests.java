@@ -1,0 +1,94 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.memory.BudgetGate;
+import dev.quorate.service.Codec;
+import dev.quorate.service.DataVersion;
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceRequest;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the commands and queries of one service, once all nodes have the version that they need.
+/// Thread-safe.
+///
+/// @param budget null on a node that keeps none
+public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable Object>(
+        Service<C, Q, A> service,
+        Cluster cluster,
+        ClientNode.Versions versions,
+        @Nullable BudgetGate budget) {
+    /// The vShard of a key.
+    public static VShardId vshardOf(String key) {
+        return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Sends a command.
+    ///
+    /// @param send gets the entry, and the time that is left
+    /// @param unsent the outcome if the command is not sent
+    public CompletableFuture<Outcome> submit(
+            String key,
+            C command,
+            Duration limit,
+            BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send,
+            Function<Outcome.Rejected, Outcome> unsent) {
+        int version = service.commands().versionOf(command);
+        Bytes entry = encode(key, command, version);
+        return versions.whenActive(
+                new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ true),
+                limit,
+                time ->
+                        budget == null
+                                ? send.apply(entry, time)
+                                : budget.submit(
+                                        service.name(),
+                                        vshardOf(key),
+                                        entry,
+                                        time,
+                                        left -> send.apply(entry, left),
+                                        unsent),
+                unsent);
+    }
+
+    /// Encodes a command, and checks that it can be decoded: one that cannot would stop all
+    /// replicas.
+    private Bytes encode(String key, C command, int version) {
+        int field = DataVersion.of(version, cluster.version());
+        Codec<C> codec = DataVersion.codec(service.commands(), field);
+        Bytes payload = codec.encode(command);
+        try {
+            var _ = codec.decode(payload);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(
+                    "the command cannot be decoded again: " + malformed.getMessage(), malformed);
+        }
+        return new ServiceRequest(service.name(), key, payload).encode(field);
+    }
+
+    /// Sends a query.
+    public CompletableFuture<PositionedRead> ask(
+            String key, Q query, ReadLevel level, Duration limit) {
+        int version = service.queries().versionOf(query);
+        Bytes payload =
+                new ServiceRequest(service.name(), key, service.queries().encode(query))
+                        .encode(version == 1 ? ServiceRequest.UNVERSIONED : version);
+        return PositionedRead.of(
+                cluster,
+                versions,
+                new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ false),
+                vshardOf(key),
+                payload,
+                level,
+                limit);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import dev.quorate.service.Codec;
+import dev.quorate.service.UnknownField;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes the JSON of a client as one declared type, more strictly than stored data. The client
+/// can choose only among the classes that this type permits (rule C6). Thread-safe.
+public final class ClientJson<T extends @Nullable Object> {
+    private static final String TYPE = "type";
+
+    private final ObjectMapper mapper;
+    private final ObjectReader reader;
+    private final Class<?> declared;
+    private final Set<String> names = new LinkedHashSet<>();
+    private final boolean namesClasses;
+
+    private ClientJson(ObjectReader strict) {
+        mapper = (ObjectMapper) strict.getAttributes().getAttribute(CompositeKeys.MAPPER);
+        reader =
+                strict.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                        .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                        .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                        .with(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
+        declared = strict.getValueType().getRawClass();
+        namesClasses = TypeCheck.of(mapper, strict.getValueType(), "a message").namesClasses();
+        addNames(declared);
+    }
+
+    /// The decoder for the values of a codec; null unless that is one of [JsonFormats].
+    public static <T extends @Nullable Object> @Nullable ClientJson<T> of(Codec<T> codec) {
+        return codec.strict() instanceof JsonCodec<T> json ? new ClientJson<>(json.reader()) : null;
+    }
+
+    private void addNames(Class<?> type) {
+        names.add(type == Void.class ? "" : type.getSimpleName());
+        if (SealedTypes.isHierarchy(type)) {
+            Stream.of(type.getPermittedSubclasses()).forEach(this::addNames);
+        }
+    }
+
+    /// The simple names of the type and of its permitted classes; the empty name for [Void].
+    public Set<String> names() {
+        return Collections.unmodifiableSet(names);
+    }
+
+    /// Decodes a message.
+    ///
+    /// @param name one of [#names]
+    /// @throws IllegalArgumentException with the reason why it is none
+    public T decode(String name, Bytes json) {
+        if (namesClasses) {
+            throw new IllegalArgumentException(
+                    "its type has a Class or a type id that names a class, which a client must not"
+                            + " choose; use a sealed interface");
+        }
+        try (JsonParser in = parserOf(name, json.toByteArray())) {
+            T value = reader.readValue(in);
+            if (value == null && declared != Void.class) {
+                throw new IllegalArgumentException("it is null");
+            }
+            return value;
+        } catch (IOException | UnknownField failure) {
+            throw new IllegalArgumentException(causeOf(failure), failure);
+        }
+    }
+
+    /// Adds the property that selects a permitted class, and keeps the text of all numbers.
+    private JsonParser parserOf(String name, byte[] json) throws IOException {
+        JsonParser source = reader.createParser(json);
+        if (!SealedTypes.isHierarchy(declared)
+                || name.equals(declared.getSimpleName())
+                || declared.isAnnotationPresent(JsonTypeInfo.class)) {
+            return source;
+        }
+        try (source;
+                TokenBuffer tagged = new TokenBuffer(mapper, false)) {
+            if (source.nextToken() != JsonToken.START_OBJECT) {
+                throw new JsonParseException(source, "it is not an object");
+            }
+            tagged.writeStartObject();
+            tagged.writeStringField(TYPE, name);
+            while (source.nextToken() == JsonToken.FIELD_NAME) {
+                if (!source.currentName().equals(TYPE)) {
+                    tagged.copyCurrentStructure(source);
+                } else if (!name.equals(source.nextTextValue())) {
+                    throw new JsonParseException(source, "its \"type\" names another message");
+                }
+            }
+            tagged.writeEndObject();
+            if (source.nextToken() != null) {
+                throw new JsonParseException(source, "there is text after it");
+            }
+            return tagged.asParser();
+        }
+    }
+
+    private static String causeOf(Exception failure) {
+        if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
+            // the rest of that message is advice for operators
+            return String.valueOf(unknown.getMessage()).replaceFirst("\"\\. Run .*", "\"");
+        }
+        return JsonCodec.cause((IOException) failure);
+    }
+}

@@ -1,0 +1,223 @@
+package dev.quorate.node.remote;
+
+import dev.quorate.api.ReadLevel;
+import dev.quorate.boundary.UserCode;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.Session;
+import dev.quorate.node.Watch;
+import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.PositionedRead;
+import dev.quorate.node.call.ServiceRequests;
+import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.memory.BudgetGate;
+import dev.quorate.service.Service;
+import dev.quorate.service.ServiceHost;
+import dev.quorate.service.WatchRequest;
+import dev.quorate.session.SessionKey;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The entities, services and procedures of a node, for clients; see [RemoteCalls]. Each public
+/// method with a future is one command of `docs/reference/client-commands.md`. Thread-safe.
+public final class RemoteData {
+    /// The messages of one batch.
+    public static final int BATCH_MAX = 1_000;
+
+    /// Access rules use these as the first part of other keys (rule C5).
+    private static final List<String> RESERVED = List.of("call", "lock", "sequence");
+
+    private final Cluster cluster;
+    private final ClientNode node;
+    private final Session session;
+    private final @Nullable BudgetGate budget;
+    private final LongSupplier logMicros;
+    private final RemoteTransactions transactions;
+    private final Map<String, RemoteTarget> targets = new ConcurrentHashMap<>();
+
+    /// The changes of a key up to a position.
+    public record Changes(Watch.Position position, List<RemoteEvent> events) {}
+
+    /// Creates the calls of a node.
+    ///
+    /// @param budget null on a node that keeps none
+    /// @param owner what a registered query gets
+    public RemoteData(
+            Cluster cluster,
+            ClientNode node,
+            Session session,
+            @Nullable BudgetGate budget,
+            LongSupplier logMicros,
+            Supplier<Quorate> owner) {
+        this.cluster = cluster;
+        this.node = node;
+        this.session = session;
+        this.budget = budget;
+        this.logMicros = logMicros;
+        transactions = new RemoteTransactions(node, owner);
+    }
+
+    /// Replaces the procedures.
+    public void register(Map<String, Procedure> procedures) {
+        transactions.register(procedures);
+    }
+
+    /// `Q.WRITE`.
+    ///
+    /// @param id null if the client has none
+    /// @param idempotencyKey null if it has none
+    public CompletableFuture<Bytes> write(
+            RemoteMessage message,
+            @Nullable WriteId id,
+            @Nullable String idempotencyKey,
+            Duration limit) {
+        return guarded(() -> {
+            VShardId vshard = ServiceRequests.vshardOf(message.key());
+            SessionKey key = checked(id, limit).sessionKey(vshard);
+            return targetOf(message.type())
+                    .write(
+                            message,
+                            idempotencyKey,
+                            limit,
+                            (entry, left) -> session.attempt(key, vshard, entry, left));
+        });
+    }
+
+    /// `Q.READ`; the result is the reply's JSON.
+    public CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit) {
+        return guarded(() -> targetOf(message.type()).read(message, limit));
+    }
+
+    /// `Q.BATCH`.
+    public CompletableFuture<List<Bytes>> batch(
+            List<RemoteMessage> messages, @Nullable WriteId id, Duration limit) {
+        return guarded(() -> {
+            if (messages.isEmpty() || messages.size() > BATCH_MAX) {
+                throw RemoteError.malformed(
+                        "a batch has 1 to %d messages, not %d"
+                                .formatted(BATCH_MAX, messages.size()));
+            }
+            return transactions.batch(
+                    messages.stream().map(RemoteMessage::key).distinct().toList(),
+                    messages.stream().map(one -> targetOf(one.type()).inTransaction(one)).toList(),
+                    checked(id, limit),
+                    limit);
+        });
+    }
+
+    /// `Q.CALL`.
+    public CompletableFuture<Bytes> call(
+            String name, Bytes json, @Nullable WriteId id, Duration limit) {
+        return guarded(() -> transactions.call(name, json, checked(id, limit), limit));
+    }
+
+    /// `Q.CHANGES`.
+    ///
+    /// @param after null to get only the present position
+    public CompletableFuture<Changes> changes(
+            String type, String key, Watch.@Nullable Position after, Duration limit) {
+        return guarded(() -> {
+            EntityLimits.requireKey(key, "the key");
+            RemoteTarget target = targetOf(type);
+            return after == null
+                    ? locate(target, type, key, limit)
+                    : new ChangePoll(cluster, target, key, after, limit).start();
+        });
+    }
+
+    private CompletableFuture<Changes> locate(
+            RemoteTarget target, String type, String key, Duration limit) {
+        VShardId vshard = ServiceRequests.vshardOf(key);
+        long epoch = cluster.shards().epochOf(vshard);
+        return PositionedRead.of(
+                        cluster,
+                        node.versions(),
+                        new ServiceUpgrade.Need(type, 1, /* isWrite= */ false),
+                        vshard,
+                        target.changesQuery(
+                                key, new WatchRequest(epoch, 0, epoch, /* waits= */ false)),
+                        ReadLevel.LINEARIZABLE,
+                        limit)
+                .thenApply(read -> new Changes(read.position(), List.of()));
+    }
+
+    /// The client's id, or else one for this attempt alone.
+    private WriteId checked(@Nullable WriteId id, Duration limit) {
+        if (id == null) {
+            return new WriteId(
+                    node.scheduler().randomId(),
+                    node.scheduler().randomId(),
+                    logMicros.getAsLong() + limit.plus(Session.GRACE).toNanos() / 1_000);
+        }
+        id.requireLife(logMicros.getAsLong());
+        return id;
+    }
+
+    private RemoteTarget targetOf(String type) {
+        if (RESERVED.contains(type) || type.contains(":")) {
+            throw new EntityException(
+                    EntityException.Kind.UNKNOWN_TYPE,
+                    "clients cannot use a type that has a colon, or one of the names " + RESERVED);
+        }
+        return targets.computeIfAbsent(type, this::open);
+    }
+
+    private RemoteTarget open(String type) {
+        if (!(node.machines() instanceof ServiceHost host)) {
+            return new RemoteEntity(cluster, node, EntityCall.hosted(node.machines(), type));
+        }
+        Service<?, ?, ?> service = host.services().named(type);
+        if (service == null) {
+            throw new EntityException(
+                    EntityException.Kind.UNKNOWN_TYPE,
+                    "this node hosts no service %s, only %s"
+                            .formatted(type, host.services().versions().keySet()));
+        }
+        return serviceOf(service);
+    }
+
+    private <C, Q extends @Nullable Object, A extends @Nullable Object> RemoteTarget serviceOf(
+            Service<C, Q, A> service) {
+        return new RemoteService<C, Q, A>(
+                new ServiceRequests<C, Q, A>(service, cluster, node.versions(), budget));
+    }
+
+    /// Turns every failure into a [RemoteError]. One that is thrown precedes any proposal.
+    private <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> start) {
+        CompletableFuture<T> started =
+                node.code()
+                        .call(
+                                "the decoding of a client's message",
+                                start,
+                                failure -> CompletableFuture.failedFuture(unsent(failure)));
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var _ =
+                started.whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(RemoteError.of(failure));
+                    }
+                });
+        return GivingUp.on(started, result);
+    }
+
+    private static Throwable unsent(Throwable failure) {
+        return failure instanceof RemoteError || failure instanceof EntityException
+                ? failure
+                : RemoteError.malformed(
+                        "the message cannot be used: " + UserCode.describe(failure));
+    }
+}

@@ -1,0 +1,194 @@
+package dev.quorate.node.remote;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityEvent;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.LogTime;
+import dev.quorate.entity.ServiceAdapter;
+import dev.quorate.entity.StoredType;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.EventContent;
+import dev.quorate.message.Message;
+import dev.quorate.message.Write;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.Transaction;
+import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.Outcomes;
+import dev.quorate.node.call.PositionedRead;
+import dev.quorate.node.call.ServiceRequests;
+import dev.quorate.node.json.ClientJson;
+import dev.quorate.service.Change;
+import dev.quorate.service.Codec;
+import dev.quorate.service.Service;
+import dev.quorate.service.WatchRequest;
+import dev.quorate.types.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The messages of clients to one entity type.
+final class RemoteEntity implements RemoteTarget {
+    private final Cluster cluster;
+    private final ClientNode node;
+    private final Entity<?> entity;
+    private final Map<String, Declared> writes = new TreeMap<>();
+    private final Map<String, Declared> reads = new TreeMap<>();
+
+    /// Decodes the messages with one name.
+    private interface Declared {
+        Message<?> decode(RemoteMessage message);
+    }
+
+    RemoteEntity(Cluster cluster, ClientNode node, EntityType type) {
+        this.cluster = cluster;
+        this.node = node;
+        entity = Entity.ofType(type);
+        Service<?, ?, ?> service = type.adapted();
+        if (service != null) {
+            // its clients keep sending the service's own commands and queries
+            declare(writes, service.commands(), "", ServiceAdapter.Command::new);
+            declare(reads, service.queries(), "", ServiceAdapter.Query::new);
+            return;
+        }
+        for (EntityType.Handler handler : type.handlers().values()) {
+            declare(
+                    handler.isWrite() ? writes : reads,
+                    handler.messages().codec(),
+                    handler.name(),
+                    message -> (Message<?>) Objects.requireNonNull(message));
+        }
+    }
+
+    /// @param ownName has this format, even if a sealed interface of another handler permits it
+    private static <T extends @Nullable Object> void declare(
+            Map<String, Declared> all,
+            Codec<T> codec,
+            String ownName,
+            Function<T, Message<?>> wrap) {
+        ClientJson<T> format = ClientJson.of(codec);
+        if (format == null) {
+            return;
+        }
+        for (String name : format.names()) {
+            if (name.equals(ownName) || !all.containsKey(name)) {
+                all.put(name, one -> wrap.apply(RemoteMessage.decode(format, name, one.json())));
+            }
+        }
+    }
+
+    /// The client's rights were checked for the kind of message that it has declared.
+    private Message<?> decode(RemoteMessage message) {
+        Map<String, Declared> known = message.isWrite() ? writes : reads;
+        Declared declared = known.get(message.name());
+        if (declared == null) {
+            throw message.unknownTo(entity, known.keySet());
+        }
+        Message<?> decoded = declared.decode(message);
+        if (entity.type().handlerOf(decoded).isWrite() != message.isWrite()) {
+            throw message.unknownTo(entity, known.keySet());
+        }
+        return decoded;
+    }
+
+    @Override
+    public CompletableFuture<Bytes> write(
+            RemoteMessage message,
+            @Nullable String idempotencyKey,
+            Duration limit,
+            BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
+        EntityCall<?> call =
+                EntityCall.of(
+                        node.machines(),
+                        entity,
+                        message.key(),
+                        decode(message),
+                        idempotencyKey == null
+                                ? null
+                                : EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT));
+        return node.versions()
+                .<Outcome>whenActive(
+                        call.need(),
+                        limit,
+                        left -> send.apply(call.request().encode(), left),
+                        refusal -> refusal)
+                .thenApply(outcome -> replyOf(Outcomes.applied(outcome).result()));
+    }
+
+    @Override
+    public CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit) {
+        EntityCall<?> call =
+                EntityCall.of(node.machines(), entity, message.key(), decode(message), null);
+        CompletableFuture<PositionedRead> asked =
+                PositionedRead.of(
+                        cluster,
+                        node.versions(),
+                        call.need(),
+                        ServiceRequests.vshardOf(message.key()),
+                        call.request().encode(),
+                        ReadLevel.LINEARIZABLE,
+                        limit);
+        return GivingUp.on(
+                asked,
+                asked.thenApply(
+                        read -> new PositionedRead(replyOf(read.result()), read.position())));
+    }
+
+    private Bytes replyOf(Bytes encoded) {
+        return switch (EntityResult.decode(encoded)) {
+            case EntityResult.Value(Bytes reply) -> reply;
+            case EntityResult.Refused refused -> throw RemoteError.of(refused);
+            case EntityResult.Failed(EntityException cause) ->
+                    throw new RemoteError(
+                            RemoteError.Code.FAILED, cause.kind() + " " + cause.getMessage());
+            case EntityResult.Unsupported(String sentence) ->
+                    throw new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
+        };
+    }
+
+    @Override
+    public Function<Transaction, Bytes> inTransaction(RemoteMessage message) {
+        Message<?> decoded = decode(message);
+        StoredType replies = entity.type().handlerOf(decoded).replies();
+        return transaction -> replies.encode(transaction.ask(entity, message.key(), decoded));
+    }
+
+    @Override
+    public Bytes changesQuery(String key, WatchRequest request) {
+        return new EntityRequest.Follow(entity.name(), key, request).encode();
+    }
+
+    @Override
+    public @Nullable RemoteEvent eventOf(Change change) {
+        return switch (EventContent.decode(entity.type(), change.content())) {
+            case null -> null;
+            case EntityEvent.TimerFired(Instant time) ->
+                    RemoteEvent.of(RemoteEvent.Kind.TIMER, LogTime.micros(time));
+            case EntityEvent.Written(Instant time, Write<?> message, var reply) -> {
+                EntityType.Handler handler = entity.type().handlerOf(message);
+                Object content =
+                        message instanceof ServiceAdapter.Command<?, ?> adapted
+                                ? adapted.command()
+                                : message;
+                yield new RemoteEvent(
+                        RemoteEvent.Kind.WRITE,
+                        LogTime.micros(time),
+                        EntityFormats.classOf(content).getSimpleName(),
+                        handler.messages().encode(message),
+                        handler.replies().encode(reply));
+            }
+        };
+    }
+}

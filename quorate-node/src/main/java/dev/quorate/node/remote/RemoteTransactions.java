@@ -1,0 +1,155 @@
+package dev.quorate.node.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.StoredType;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Refusal;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Transaction;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.TransactionCalls;
+import dev.quorate.service.Codec;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.PrintableText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the batches and procedures of clients, each on a thread that may block. Thread-safe.
+final class RemoteTransactions {
+    private static final Codec<List<Bytes>> REPLIES =
+            new Codec<>() {
+                @Override
+                public Bytes encode(List<Bytes> replies) {
+                    BytesWriter out = new BytesWriter().i32(replies.size());
+                    replies.forEach(out::bytes);
+                    return EntityLimits.require(
+                            out.finish(), EntityLimits.VALUE_BYTES, "the reply of a transaction");
+                }
+
+                @Override
+                public List<Bytes> decode(Bytes encoded) {
+                    BytesReader in = new BytesReader(encoded);
+                    return Stream.generate(in::bytes).limit(in.count(4)).toList();
+                }
+            };
+
+    private final ClientNode node;
+    private final TransactionCalls calls;
+    private final Supplier<Quorate> owner;
+    private volatile Map<String, Procedure> procedures = Map.of();
+
+    RemoteTransactions(ClientNode node, Supplier<Quorate> owner) {
+        this.node = node;
+        this.owner = owner;
+        calls = new TransactionCalls(node);
+    }
+
+    void register(Map<String, Procedure> all) {
+        procedures = all;
+    }
+
+    CompletableFuture<List<Bytes>> batch(
+            List<String> keys,
+            List<Function<Transaction, Bytes>> steps,
+            WriteId id,
+            Duration limit) {
+        return spawn(() ->
+                transact(
+                        id,
+                        keys,
+                        tx -> steps.stream().map(step -> step.apply(tx)).toList(),
+                        limit));
+    }
+
+    CompletableFuture<Bytes> call(String name, Bytes json, WriteId id, Duration limit) {
+        Procedure procedure = procedures.get(name);
+        if (procedure == null) {
+            throw new EntityException(
+                    EntityException.Kind.UNKNOWN_MESSAGE,
+                    "this node has no procedure \"%s\", only %s: add it with Quorate.register"
+                            .formatted(PrintableText.line(name), procedures.keySet()));
+        }
+        Object message =
+                Objects.requireNonNull(RemoteMessage.decode(procedure.messages(), name, json));
+        StoredType replies = procedure.replies();
+        return spawn(() ->
+                switch (procedure.body()) {
+                    case Procedure.Transacts(var keys, var code) ->
+                            transact(
+                                            id,
+                                            keys.apply(message),
+                                            tx -> List.of(replies.encode(code.apply(tx, message))),
+                                            limit)
+                                    .getFirst();
+                    case Procedure.Asks(var code) ->
+                            ask(name, procedure, () -> code.apply(owner.get(), message));
+                });
+    }
+
+    private Bytes ask(String name, Procedure procedure, Supplier<@Nullable Object> code) {
+        try {
+            return procedure.replies().encode(code.get());
+        } catch (Refusal refusal) {
+            throw RemoteError.of(EntityResult.Refused.of("", procedure.formats(), refusal));
+        } catch (Throwable failure) {
+            node.bodyFailed("the procedure " + name, failure);
+            throw failure;
+        }
+    }
+
+    private List<Bytes> transact(
+            WriteId id,
+            List<String> keys,
+            Function<Transaction, List<Bytes>> body,
+            Duration limit) {
+        List<byte[]> encoded = keys.stream().map(key -> key.getBytes(UTF_8)).toList();
+        Bytes kept = calls.attemptOnce(id.requestId(), encoded, REPLIES, body, limit);
+        if (kept.at(0) >= EntityResult.FIRST_TAG
+                && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
+            throw RemoteError.of(refused);
+        }
+        return switch (ServiceAnswer.decode(kept)) {
+            case ServiceAnswer.Value(Bytes replies) -> REPLIES.decode(replies);
+            case ServiceAnswer.Refused(String sentence) -> throw RemoteError.refusal(sentence);
+        };
+    }
+
+    private <T> CompletableFuture<T> spawn(Supplier<T> blocking) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        node.scheduler()
+                .spawn(() -> {
+                    try {
+                        result.complete(blocking.get());
+                    } catch (RemoteError
+                            | EntityException
+                            | RejectedException
+                            | UnknownException typed) {
+                        result.completeExceptionally(typed);
+                    } catch (Throwable own) {
+                        // the transaction was undone; the message may hold data that the user may
+                        // not read
+                        result.completeExceptionally(
+                                new EntityException(
+                                        EntityException.Kind.HANDLER_FAILED,
+                                        "the application has thrown a %s, and nothing was changed: see the log of %s"
+                                                .formatted(own.getClass().getName(), node.id())));
+                    }
+                });
+        return result;
+    }
+}

@@ -1,0 +1,8 @@
+/// What a node does for clients that are not nodes, below their protocol: messages to entities and
+/// services, transactions, watches, and sessions with their claims. Only these classes build log
+/// entries for a client, from decoded values (rule C6). Start at
+/// [dev.quorate.node.remote.RemoteCalls].
+@NullMarked
+package dev.quorate.node.remote;
+
+import org.jspecify.annotations.NullMarked;

@@ -19,6 +19,7 @@
     <module>checks</module>
     <module>quorate-fuzz</module>
     <module>quorate-messages</module>
+    <module>quorate-client</module>
     <module>quorate-core</module>
     <module>quorate-storage</module>
     <module>quorate-transport</module>

@@ -1,0 +1,73 @@
+package dev.quorate.client;
+
+import dev.quorate.client.resp.RespValue;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A service whose formats are JSON, from a client. Immutable. Its methods throw as those of a
+/// [dev.quorate.message.Recipient]; the reason of a refusal is a [String].
+///
+/// @param <A> the answers to commands and queries
+public final class ClientService<A extends @Nullable Object> {
+    private final ClientCalls calls;
+    private final String name;
+    private final Type answers;
+
+    ClientService(ClientCalls calls, String name, Type answers) {
+        this.calls = calls;
+        this.name = name;
+        this.answers = answers;
+    }
+
+    /// The same service with another deadline for each call.
+    public ClientService<A> withDeadline(Duration deadline) {
+        return new ClientService<A>(calls.within(deadline), name, answers);
+    }
+
+    /// Applies a command to the state of a key, exactly once.
+    public A write(String key, Object command) {
+        return answerOf(calls.call(at(key).write(command)));
+    }
+
+    /// Like [#write], without blocking.
+    public CompletableFuture<A> writeAsync(String key, Object command) {
+        return calls.<A>callAsync(() -> at(key).write(command), this::answerOf);
+    }
+
+    /// Queries the state of a key.
+    ///
+    /// @param query null for a service whose queries are [Void]
+    public A read(String key, @Nullable Object query) {
+        return answerOf(calls.call(at(key).read(query)));
+    }
+
+    /// Like [#read], without blocking.
+    public CompletableFuture<A> readAsync(String key, @Nullable Object query) {
+        return calls.<A>callAsync(() -> at(key).read(query), this::answerOf);
+    }
+
+    /// Like [#read], and also returns the position from which changes can be watched.
+    public ClientEntity.Reading<A> readWithPosition(String key, @Nullable Object query) {
+        return at(key).<A>readWithPosition(query, answers);
+    }
+
+    /// Watches a key after the position of a reading or of an earlier [ClientWatch].
+    public ClientWatch watch(String key, String position, Consumer<ClientEvent> consumer) {
+        return at(key).watch(position, consumer);
+    }
+
+    ClientEntity at(String key) {
+        return new ClientEntity(calls, name, key, null);
+    }
+
+    Type answers() {
+        return answers;
+    }
+
+    private A answerOf(RespValue json) {
+        return calls.<A>decode(json, answers);
+    }
+}

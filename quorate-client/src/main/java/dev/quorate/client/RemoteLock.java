@@ -1,0 +1,157 @@
+package dev.quorate.client;
+
+import dev.quorate.client.core.CallEnd;
+import dev.quorate.client.core.SessionClaim;
+import dev.quorate.lock.Candidacy;
+import dev.quorate.lock.FencedLock;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/// A claim in the session of a client: a lock, a candidacy or an announcement. It is lost when the
+/// session cannot be renewed for two thirds of its lifetime. Thread-safe.
+public final class RemoteLock implements FencedLock, Candidacy {
+    private final ClientCalls calls;
+    private final SessionClaim.Spec spec;
+    private final CompletableFuture<SessionClaim> claim = new CompletableFuture<>();
+    private final CompletableFuture<Optional<RemoteLock>> given = new CompletableFuture<>();
+    private final CountDownLatch decided = new CountDownLatch(1);
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private volatile long token;
+
+    private RemoteLock(ClientCalls calls, SessionClaim.Spec spec) {
+        this.calls = calls;
+        this.spec = spec;
+    }
+
+    private static RemoteLock start(ClientCalls calls, SessionClaim.Spec spec) {
+        RemoteLock lock = new RemoteLock(calls, spec);
+        calls.driver().run(core -> lock.claim.complete(core.claim(spec, lock.new Events())));
+        return lock;
+    }
+
+    /// Waits for a claim; empty if others held the lock all the time.
+    static Optional<RemoteLock> claim(ClientCalls calls, SessionClaim.Spec spec)
+            throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        RemoteLock lock = start(calls, spec);
+        try {
+            return lock.given.get();
+        } catch (InterruptedException interrupt) {
+            var unused = lock.closeAsync();
+            throw interrupt;
+        } catch (ExecutionException failure) {
+            throw (CallRejectedException)
+                    Objects.requireNonNull(failure.getCause()).fillInStackTrace();
+        }
+    }
+
+    /// Like [#claim]. A lock that the future cannot take any more, after a cancellation or a
+    /// timeout of the caller, is released.
+    static <T> CompletableFuture<T> claimAsync(
+            ClientCalls calls, SessionClaim.Spec spec, Function<Optional<RemoteLock>, T> mapper) {
+        RemoteLock lock = start(calls, spec);
+        CompletableFuture<T> result = lock.given.thenApplyAsync(mapper, calls.driver().callbacks());
+        var unused =
+                result.whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        var released = lock.closeAsync();
+                    }
+                });
+        return result;
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public boolean isHeld() {
+        return calls.driver().get(core -> claim.join().isFirst());
+    }
+
+    @Override
+    public boolean isLeader() {
+        return isHeld();
+    }
+
+    @Override
+    public boolean awaitElected(Duration limit) throws InterruptedException {
+        return decided.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS) && isHeld();
+    }
+
+    @Override
+    public CompletableFuture<Void> lost() {
+        return lost.copy();
+    }
+
+    /// Releases the claim, and waits for the cluster within the client's deadline. After that the
+    /// release goes on in the background.
+    @Override
+    public void close() {
+        try {
+            release().get(calls.deadline().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException late) {
+            // it ends with the session at the latest
+        }
+    }
+
+    /// Like [#close], without blocking.
+    public CompletableFuture<Void> closeAsync() {
+        return release().thenRunAsync(() -> {}, calls.driver().callbacks());
+    }
+
+    private CompletableFuture<Void> release() {
+        lost.complete(null);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        calls.driver().run(core -> claim.join().release(() -> released.complete(null)));
+        decided.countDown();
+        return released;
+    }
+
+    @Override
+    public String toString() {
+        return spec.kind().name().toLowerCase(Locale.ROOT) + " " + spec.name();
+    }
+
+    private final class Events implements SessionClaim.Listener {
+        @Override
+        public void given(long fencingToken) {
+            token = fencingToken;
+            given.complete(Optional.of(RemoteLock.this));
+        }
+
+        @Override
+        public void first() {
+            decided.countDown();
+        }
+
+        @Override
+        public void lost() {
+            decided.countDown();
+            calls.driver().callbacks().execute(() -> lost.complete(null));
+        }
+
+        @Override
+        public void missed() {
+            given.complete(Optional.empty());
+        }
+
+        @Override
+        public void failed(CallEnd.NotApplied cause) {
+            given.completeExceptionally(new CallRejectedException(cause.code(), cause.sentence()));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.quorate.client.core;
+
+import dev.quorate.client.resp.RespValue;
+
+/// How a call has ended, after all its attempts.
+public sealed interface CallEnd {
+    /// A node has given the result.
+    ///
+    /// @param value also an error that is a result, such as `REFUSED` or `ENDED`
+    /// @param sent when the successful attempt was sent
+    /// @param address of that node
+    record Replied(RespValue value, ClientTime sent, String address) implements CallEnd {
+        /// The code of an error; empty for another value.
+        public String code() {
+            return value instanceof RespValue.Failure failure ? failure.code() : "";
+        }
+    }
+
+    /// No attempt was applied, and none will be.
+    ///
+    /// @param code that of the node's error, or `TRYAGAIN`
+    record NotApplied(String code, String sentence) implements CallEnd {}
+
+    /// An attempt may have been applied, or may still be.
+    record InDoubt(String sentence) implements CallEnd {}
+}

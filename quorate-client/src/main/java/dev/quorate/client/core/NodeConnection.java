@@ -1,0 +1,112 @@
+package dev.quorate.client.core;
+
+import dev.quorate.client.resp.RespStream;
+import dev.quorate.client.resp.RespValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The client's side of one connection: its login, and its tagged commands.
+final class NodeConnection {
+    /// Well below the limit of a node, which would stop reading, and so ignore the probes.
+    private static final int IN_FLIGHT_MAX = 256;
+
+    final long id;
+    final String address;
+    final boolean isForSessions;
+    private final ClientNetwork network;
+    private final RespStream stream = new RespStream();
+    private final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
+    private long lastTag;
+    private int untaggedReplies;
+
+    /// When bytes last arrived, or a wait for them began.
+    long heardNanos;
+
+    /// Whether a probe was sent since then.
+    boolean isProbed;
+
+    /// Since when all commands ask for a retry; null if the last one did not.
+    @Nullable ClientTime failingSince;
+
+    /// Receives exactly one of these for a command.
+    interface Attempt {
+        void replied(RespValue reply);
+
+        void broke(String cause);
+    }
+
+    /// Opens the connection, logs in, and asks for `Q.INFO`.
+    NodeConnection(
+            long id,
+            String address,
+            boolean isForSessions,
+            List<String> login,
+            ClientNetwork network) {
+        this.id = id;
+        this.address = address;
+        this.isForSessions = isForSessions;
+        this.network = network;
+        List<String> hello = new ArrayList<>(List.of("HELLO", "3"));
+        if (!login.isEmpty()) {
+            hello.add("AUTH");
+            hello.addAll(login);
+        }
+        network.connect(id, address);
+        network.send(id, RespStream.encode(hello));
+        network.send(id, RespStream.encode(List.of("Q.INFO")));
+    }
+
+    boolean isReady() {
+        return untaggedReplies >= 2;
+    }
+
+    boolean hasRoom() {
+        return inFlight.size() < IN_FLIGHT_MAX;
+    }
+
+    boolean isWaiting() {
+        return !isReady() || !inFlight.isEmpty();
+    }
+
+    void send(List<String> command, long nowNanos, Attempt attempt) {
+        if (!isWaiting()) {
+            heardNanos = nowNanos;
+        }
+        inFlight.put(++lastTag, attempt);
+        List<String> words = new ArrayList<>(List.of("Q.TAG", Long.toString(lastTag)));
+        words.addAll(command);
+        network.send(id, RespStream.encode(words));
+    }
+
+    void add(byte[] bytes, int length, long nowNanos) {
+        heardNanos = nowNanos;
+        isProbed = false;
+        stream.add(bytes, length);
+    }
+
+    /// The next complete value; null for none.
+    @Nullable RespValue next() {
+        return stream.next();
+    }
+
+    /// Counts a reply of the login; the second one is that to `Q.INFO`.
+    void countUntagged() {
+        untaggedReplies++;
+    }
+
+    /// Removes the command with a tag; null if there is none.
+    @Nullable Attempt take(long tag) {
+        return inFlight.remove(tag);
+    }
+
+    /// Closes it, and returns the commands without a reply.
+    List<Attempt> close() {
+        network.close(id);
+        List<Attempt> open = List.copyOf(inFlight.values());
+        inFlight.clear();
+        return open;
+    }
+}

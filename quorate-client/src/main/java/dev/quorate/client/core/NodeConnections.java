@@ -1,0 +1,329 @@
+package dev.quorate.client.core;
+
+import dev.quorate.client.resp.RespValue;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The connections of a client: opens them when they are needed, chooses one for each attempt, and
+/// closes those whose node is silent.
+final class NodeConnections {
+    private static final long SECOND = ClientTime.SECOND_NANOS;
+    private static final long CHECK_NANOS = SECOND / 4;
+    private static final long PROBE_NANOS = SECOND;
+    private static final long SILENCE_NANOS = 5 * SECOND / 2;
+    private static final long REFRESH_NANOS = 10 * SECOND;
+    private static final long FAILING_NANOS = 5 * SECOND;
+    private static final int CONNECTING_MAX = 3;
+    private static final int PER_NODE_MAX = 8;
+    private static final List<String> REFUSED_LOGINS =
+            List.of("WRONGPASS", "NOAUTH", "NOPERM", "DENIED");
+
+    final ClusterMap map;
+    private final ClientSettings settings;
+    private final ClientNetwork network;
+    private final ClientTimers timers;
+    private final RandomGenerator random;
+    private final Map<Long, NodeConnection> open = new LinkedHashMap<>();
+    private final Map<String, Outage> outages = new LinkedHashMap<>();
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private long lastId;
+    private long refreshNanos;
+    private boolean isChecking;
+
+    /// The failures of an address since its last login.
+    ///
+    /// @param isFinal whether the node has refused this client, so that waiting does not help
+    private record Outage(
+            int failures, long retryNanos, RespValue.Failure cause, boolean isFinal) {}
+
+    NodeConnections(
+            ClientSettings settings,
+            ClientNetwork network,
+            ClientTimers timers,
+            RandomGenerator random) {
+        this.settings = settings;
+        this.network = network;
+        this.timers = timers;
+        this.random = random;
+        map = new ClusterMap(settings.addresses());
+        refreshNanos = timers.nanos();
+    }
+
+    /// A connection for an attempt; null while there is none.
+    ///
+    /// @param avoided the address of an attempt that has failed; used only if no other one is ready
+    @Nullable NodeConnection choose(ClientCommand command, String avoided) {
+        boolean isForSessions = command.kind() == ClientCommand.Kind.SESSION;
+        String leader = command.key() == null ? null : map.leaderOf(command.key());
+        if (leader != null && avoided.isEmpty()) {
+            NodeConnection direct = readyAt(leader, isForSessions);
+            if (direct != null) {
+                return direct;
+            }
+            connect(leader, isForSessions);
+        }
+        // retries go round all nodes; other commands stay with one, which keeps their order
+        List<String> all = map.addresses();
+        int first = all.indexOf(avoided) + 1;
+        int connecting = 0;
+        NodeConnection ready = avoided.isEmpty() ? oldestReady(isForSessions) : null;
+        int shift = avoided.isEmpty() && ready == null ? random.nextInt(all.size()) : 0;
+        for (int i = 0; i < all.size() && ready == null; i++) {
+            String address = all.get((first + shift + i) % all.size());
+            ready = readyAt(address, isForSessions);
+            if (ready == null && connecting < CONNECTING_MAX && connect(address, isForSessions)) {
+                connecting++;
+            }
+        }
+        return ready;
+    }
+
+    private @Nullable NodeConnection oldestReady(boolean isForSessions) {
+        for (NodeConnection one : open.values()) {
+            if (isUsable(one, isForSessions) && one.failingSince == null) {
+                return one;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable NodeConnection readyAt(String address, boolean isForSessions) {
+        for (NodeConnection one : open.values()) {
+            if (one.address.equals(address) && isUsable(one, isForSessions)) {
+                return one;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isUsable(NodeConnection one, boolean isForSessions) {
+        return one.isForSessions == isForSessions && one.isReady() && one.hasRoom();
+    }
+
+    /// @return whether a connection to this address is being opened
+    private boolean connect(String address, boolean isForSessions) {
+        int count = 0;
+        for (NodeConnection one : open.values()) {
+            if (one.address.equals(address) && one.isForSessions == isForSessions) {
+                if (!one.isReady()) {
+                    return true;
+                }
+                count++;
+            }
+        }
+        Outage outage = outages.get(address);
+        if (count >= PER_NODE_MAX || (outage != null && timers.nanos() - outage.retryNanos() < 0)) {
+            return false;
+        }
+        NodeConnection created =
+                new NodeConnection(++lastId, address, isForSessions, settings.login(), network);
+        created.heardNanos = timers.nanos();
+        open.put(created.id, created);
+        planCheck();
+        return true;
+    }
+
+    /// Runs an action once, when [#choose] may have another result.
+    void await(Runnable action) {
+        waiting.add(action);
+        planCheck();
+    }
+
+    void stopAwaiting(Runnable action) {
+        waiting.remove(action);
+    }
+
+    /// The error with which a node has refused this client, if no other node may still accept it.
+    RespValue.@Nullable Failure refusal() {
+        return open.isEmpty()
+                ? outages.values().stream()
+                        .filter(Outage::isFinal)
+                        .map(Outage::cause)
+                        .findFirst()
+                        .orElse(null)
+                : null;
+    }
+
+    /// Why [#choose] has no connection.
+    String whyNone() {
+        return outages.isEmpty()
+                ? "no node of " + map.addresses() + " has replied, or had room for the command"
+                : outages.values().stream()
+                        .map(outage -> outage.cause().message())
+                        .collect(Collectors.joining("; "));
+    }
+
+    void received(long id, byte[] bytes, int length) {
+        NodeConnection connection = open.get(id);
+        if (connection == null) {
+            return;
+        }
+        connection.add(bytes, length, timers.nanos());
+        try {
+            RespValue value = connection.next();
+            for (; value != null && open.containsKey(id); value = connection.next()) {
+                if (value instanceof RespValue.Push push) {
+                    pushed(connection, new RespValue.Items(push.values()));
+                } else {
+                    untagged(connection, value);
+                }
+            }
+        } catch (IllegalStateException unusable) {
+            disconnected(id, String.valueOf(unusable.getMessage()), /* isFinal= */ true);
+        }
+    }
+
+    private void pushed(NodeConnection connection, RespValue push) {
+        if (!push.at(0).equals(new RespValue.Text("q.reply"))) {
+            return;
+        }
+        RespValue reply = push.at(2);
+        NodeConnection.Attempt attempt = connection.take(push.at(1).number());
+        if (attempt != null) {
+            attempt.replied(reply);
+        }
+        if (!waiting.isEmpty()) {
+            Runnable oldest = waiting.iterator().next();
+            waiting.remove(oldest);
+            oldest.run();
+        }
+    }
+
+    private void untagged(NodeConnection connection, RespValue reply) {
+        if (reply instanceof RespValue.Failure failure) {
+            boolean isOld = failure.message().startsWith("unknown command");
+            String cause = isOld ? "it has no commands for clients: upgrade it" : failure.message();
+            drop(
+                    connection,
+                    failure.code(),
+                    cause,
+                    isOld || REFUSED_LOGINS.contains(failure.code()));
+            return;
+        }
+        connection.countUntagged();
+        if (connection.isReady()) {
+            map.update(reply, timers.now());
+            outages.remove(connection.address);
+            outages.keySet().retainAll(map.addresses());
+            refreshNanos = timers.nanos() + REFRESH_NANOS;
+            wakeAll();
+        }
+    }
+
+    void disconnected(long id, String cause, boolean isFinal) {
+        NodeConnection connection = open.get(id);
+        if (connection != null) {
+            drop(connection, isFinal ? "INVALID" : "TRYAGAIN", cause, isFinal);
+        }
+    }
+
+    private void drop(NodeConnection connection, String code, String cause, boolean isFinal) {
+        open.remove(connection.id);
+        Outage before = outages.get(connection.address);
+        int failures = before == null ? 1 : before.failures() + 1;
+        String sentence = connection.address + ": " + cause;
+        outages.put(
+                connection.address,
+                new Outage(
+                        failures,
+                        timers.nanos() + ClientTimers.backoffNanos(failures, SECOND, random),
+                        new RespValue.Failure(code, sentence),
+                        isFinal));
+        refreshSoon();
+        connection.close().forEach(attempt -> attempt.broke(sentence));
+        wakeAll();
+    }
+
+    /// Notes whether a node could serve a command.
+    void served(NodeConnection connection, boolean asksForRetry) {
+        if (!asksForRetry) {
+            connection.failingSince = null;
+        } else if (connection.failingSince == null) {
+            connection.failingSince = timers.now();
+            refreshSoon();
+        } else if (map.addresses().size() == 1
+                && timers.nanos() - connection.failingSince.nanos() > FAILING_NANOS) {
+            // a load balancer chooses another node only for a new connection
+            timers.after(0, () -> disconnected(connection.id, "it serves no command", false));
+        }
+    }
+
+    /// Asks for `Q.INFO` at the next check.
+    void refreshSoon() {
+        refreshNanos = timers.nanos();
+    }
+
+    private void wakeAll() {
+        List<Runnable> all = List.copyOf(waiting);
+        waiting.clear();
+        all.forEach(Runnable::run);
+    }
+
+    private void planCheck() {
+        if (!isChecking && !(open.isEmpty() && waiting.isEmpty())) {
+            isChecking = true;
+            long dueNanos = timers.nanos() + CHECK_NANOS;
+            timers.after(CHECK_NANOS, () -> check(timers.nanos() - dueNanos));
+        }
+    }
+
+    /// @param lateNanos for which this process did not run; replies may wait in its sockets
+    private void check(long lateNanos) {
+        isChecking = false;
+        for (NodeConnection one : List.copyOf(open.values())) {
+            one.heardNanos = Math.min(timers.nanos() - one.heardNanos, lateNanos) + one.heardNanos;
+            long silentNanos = one.isWaiting() ? timers.nanos() - one.heardNanos : 0;
+            // a login may need TLS, and a confirmation of the user by group 0
+            if (silentNanos > (one.isReady() ? 1 : 4) * SILENCE_NANOS) {
+                disconnected(one.id, "it does not reply", /* isFinal= */ false);
+            } else if (silentNanos > PROBE_NANOS && one.isReady() && !one.isProbed) {
+                probe(one);
+            }
+        }
+        NodeConnection any = oldestReady(/* isForSessions= */ false);
+        if (any != null && timers.nanos() - refreshNanos >= 0) {
+            refreshNanos = timers.nanos() + REFRESH_NANOS;
+            probe(any);
+        }
+        wakeAll();
+        planCheck();
+    }
+
+    /// Asks for `Q.INFO`, unless that was done since the connection's last bytes.
+    void probe(NodeConnection connection) {
+        if (connection.isProbed) {
+            return;
+        }
+        connection.isProbed = true;
+        connection.send(
+                List.of("Q.INFO"),
+                timers.nanos(),
+                new NodeConnection.Attempt() {
+                    @Override
+                    public void replied(RespValue reply) {
+                        if (reply instanceof RespValue.Failure failure) {
+                            if (REFUSED_LOGINS.contains(failure.code())) {
+                                untagged(connection, failure);
+                            }
+                        } else {
+                            map.update(reply, timers.now());
+                        }
+                    }
+
+                    @Override
+                    public void broke(String cause) {}
+                });
+    }
+
+    void close() {
+        open.values().forEach(NodeConnection::close);
+        open.clear();
+        waiting.clear();
+    }
+}

@@ -1,0 +1,203 @@
+package dev.quorate.client.core;
+
+import dev.quorate.client.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a command to one node after another, until it has a result or its deadline has passed.
+public final class RetriedCall {
+    private static final long MILLI = ClientTime.MILLI_NANOS;
+    private static final long PAUSE_NANOS_MAX = 500 * MILLI;
+
+    /// A node that is cut off must leave time for another one. The limit doubles when it is used
+    /// up, because the command itself may be slow.
+    private static final long FIRST_LIMIT_NANOS = 2_000 * MILLI;
+
+    private static final long LIMIT_NANOS_MAX = 60_000 * MILLI;
+
+    /// How long after the deadline a write may still be applied; covers the error of log time.
+    private static final long GRACE_MICROS = 5_000_000;
+
+    private static final List<String> RESULTS =
+            List.of("REFUSED", "FAILED", "ENDED", "RELEASED", "COMPACTED");
+    private static final List<String> RETRIED =
+            List.of("TRYAGAIN", "UNKNOWN", "LOADING", "BUSY", "CLUSTERDOWN");
+
+    private final ClientCore core;
+    private final ClientCommand command;
+    private final Consumer<CallEnd> listener;
+    private final long untilNanos;
+    private final Runnable resume = this::send;
+    private final ClientTimers.Timer deadline;
+    private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
+    private List<String> identity = List.of();
+    private long limitNanos = FIRST_LIMIT_NANOS;
+    private String avoided;
+    private String address = "";
+    private int failures;
+    private boolean isInFlight;
+    private boolean hasEnded;
+    private @Nullable String lastFailure;
+
+    /// The first attempt without a certain outcome: from then on, only a result is certain.
+    private @Nullable String doubt;
+
+    RetriedCall(
+            ClientCore core,
+            ClientCommand command,
+            long limitNanos,
+            String avoided,
+            Consumer<CallEnd> listener) {
+        this.core = core;
+        this.command = command;
+        this.listener = listener;
+        this.avoided = avoided;
+        untilNanos = core.timers.nanos() + limitNanos;
+        deadline = core.timers.after(limitNanos, () -> giveUp("the deadline has passed"));
+        pause = core.timers.after(0, resume);
+    }
+
+    /// The address of the last attempt; empty before the first.
+    String address() {
+        return address;
+    }
+
+    private void send() {
+        if (hasEnded) {
+            return;
+        }
+        NodeConnections connections = core.connections;
+        NodeConnection connection = connections.choose(command, avoided);
+        if (connection != null && identify(connection)) {
+            isInFlight = true;
+            address = connection.address;
+            connection.send(words(), core.timers.nanos(), new Sent(connection));
+            return;
+        }
+        RespValue.Failure refusal = connections.refusal();
+        if (refusal == null) {
+            connections.await(resume);
+        } else {
+            fail(refusal.code(), refusal.message());
+        }
+    }
+
+    /// Fixes the id and the expiry of a write before its first attempt (rule C1).
+    ///
+    /// @return false while log time is not known
+    private boolean identify(NodeConnection connection) {
+        if (command.kind() != ClientCommand.Kind.WRITE || !identity.isEmpty()) {
+            return true;
+        }
+        ClusterMap map = core.connections.map;
+        if (!map.hasLogTime(core.timers.now())) {
+            core.connections.probe(connection);
+            return false;
+        }
+        long expiry = map.logMicros(core.timers.now()) + leftNanos() / 1_000 + GRACE_MICROS;
+        identity = List.of("ID", core.newId(), Long.toString(expiry));
+        return true;
+    }
+
+    private List<String> words() {
+        List<String> words = new ArrayList<>(command.words());
+        words.addAll(identity);
+        if (command.hasTimeout()) {
+            // before the deadline, so that a rejection arrives in time
+            long nanos =
+                    Math.min(limitNanos, leftNanos() - Math.min(250 * MILLI, leftNanos() / 10));
+            words.addAll(List.of("TIMEOUT", Long.toString(Math.max(1, nanos / MILLI))));
+        }
+        return words;
+    }
+
+    private long leftNanos() {
+        return untilNanos - core.timers.nanos();
+    }
+
+    private final class Sent implements NodeConnection.Attempt {
+        private final NodeConnection connection;
+        private final ClientTime time = core.timers.now();
+
+        Sent(NodeConnection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void replied(RespValue reply) {
+            isInFlight = false;
+            RespValue.Failure error = reply instanceof RespValue.Failure one ? one : null;
+            core.connections.served(connection, error != null && RETRIED.contains(error.code()));
+            if (error == null || RESULTS.contains(error.code())) {
+                end(new CallEnd.Replied(reply, time, connection.address));
+            } else if (RETRIED.contains(error.code())) {
+                retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));
+            } else {
+                core.connections.refreshSoon();
+                fail(error.code(), error.message());
+            }
+        }
+
+        @Override
+        public void broke(String cause) {
+            isInFlight = false;
+            retry(cause, /* mayBeApplied= */ true);
+        }
+
+        private void retry(String cause, boolean mayBeApplied) {
+            if (hasEnded) {
+                return;
+            }
+            lastFailure = cause;
+            doubt = doubt == null && mayBeApplied ? cause : doubt;
+            avoided = connection.address;
+            if (core.timers.nanos() - time.nanos() >= limitNanos) {
+                limitNanos = Math.min(2 * limitNanos, LIMIT_NANOS_MAX);
+            }
+            long nanos = ClientTimers.backoffNanos(failures++, PAUSE_NANOS_MAX, core.random);
+            // an attempt whose reply cannot arrive would only turn a rejection into a doubt
+            if (leftNanos() - nanos > 100 * MILLI) {
+                pause = core.timers.after(nanos, resume);
+            }
+        }
+    }
+
+    /// Ends the call without a result.
+    void giveUp(String why) {
+        String cause =
+                isInFlight
+                        ? address + " has not replied"
+                        : Objects.requireNonNullElseGet(lastFailure, core.connections::whyNone);
+        fail("TRYAGAIN", why + ": " + cause);
+    }
+
+    /// A write is rejected only if every attempt was (rule C2).
+    private void fail(String code, String sentence) {
+        if (command.hasEffect() && (isInFlight || doubt != null)) {
+            end(
+                    new CallEnd.InDoubt(
+                            doubt == null ? sentence : sentence + "; before that: " + doubt));
+        } else {
+            end(new CallEnd.NotApplied(code, sentence));
+        }
+    }
+
+    private void end(CallEnd end) {
+        if (!hasEnded) {
+            cancel();
+            listener.accept(end);
+        }
+    }
+
+    /// Stops the attempts; the listener is not called.
+    public void cancel() {
+        hasEnded = true;
+        core.timers.cancel(deadline);
+        core.timers.cancel(pause);
+        core.connections.stopAwaiting(resume);
+        core.ended(this);
+    }
+}

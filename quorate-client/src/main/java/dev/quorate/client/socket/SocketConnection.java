@@ -1,0 +1,119 @@
+package dev.quorate.client.socket;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.function.ObjIntConsumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/// One blocking socket, with a thread that reads and one that writes. Thread-safe.
+final class SocketConnection {
+    private static final int CONNECT_MILLIS = 5_000;
+    private static final int BUFFER_BYTES = 32 << 10;
+
+    private final String address;
+    private final @Nullable SSLContext tls;
+    private final ObjIntConsumer<byte[]> received;
+    private final BiConsumer<String, Boolean> ended;
+    private final Socket plain = new Socket(Proxy.NO_PROXY);
+    private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>();
+    private final Thread writer;
+
+    /// @param ended gets the cause, and whether another try would fail, too; perhaps twice
+    SocketConnection(
+            String address,
+            @Nullable SSLContext tls,
+            ObjIntConsumer<byte[]> received,
+            BiConsumer<String, Boolean> ended) {
+        this.address = address;
+        this.tls = tls;
+        this.received = received;
+        this.ended = ended;
+        writer = ClientDriver.daemon("quorate-client-write-" + address, this::connectAndWrite);
+    }
+
+    void start() {
+        writer.start();
+    }
+
+    void send(byte[] bytes) {
+        unsent.add(bytes);
+    }
+
+    /// Closes the socket below TLS, whose own close could block.
+    void close() {
+        writer.interrupt();
+        try {
+            plain.close();
+        } catch (IOException failure) {
+            // the socket is released nevertheless
+        }
+    }
+
+    private void connectAndWrite() {
+        try {
+            Socket socket = connect();
+            InputStream in = socket.getInputStream();
+            ClientDriver.daemon("quorate-client-read-" + address, () -> read(in)).start();
+            OutputStream out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+            while (true) {
+                for (byte[] next = unsent.take(); next != null; next = unsent.poll()) {
+                    out.write(next);
+                }
+                out.flush();
+            }
+        } catch (IOException | RuntimeException failure) {
+            fail(failure);
+        } catch (InterruptedException closed) {
+            // the core has forgotten this connection
+        }
+    }
+
+    private Socket connect() throws IOException {
+        InetSocketAddress target = ClientDriver.parse(address);
+        plain.setTcpNoDelay(true);
+        plain.connect(
+                new InetSocketAddress(target.getHostString(), target.getPort()), CONNECT_MILLIS);
+        if (tls == null) {
+            return plain;
+        }
+        SSLSocket secured =
+                (SSLSocket)
+                        tls.getSocketFactory()
+                                .createSocket(
+                                        plain, target.getHostString(), target.getPort(), true);
+        SSLParameters parameters = secured.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secured.setSSLParameters(parameters);
+        secured.startHandshake();
+        return secured;
+    }
+
+    private void read(InputStream in) {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try {
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                received.accept(buffer, length);
+            }
+            ended.accept(
+                    "it has closed the connection" + (tls == null ? ", or needs TLS" : ""), false);
+        } catch (IOException | RuntimeException failure) {
+            fail(failure);
+        }
+    }
+
+    private void fail(Exception failure) {
+        ended.accept(failure.toString(), failure.getCause() instanceof CertificateException);
+    }
+}

@@ -2,6 +2,7 @@ package dev.quorate.client;
 
 import dev.quorate.client.core.ClientCommand;
 import dev.quorate.client.core.ClientCore;
+import dev.quorate.client.core.ClientCounters;
 import dev.quorate.client.core.ClientSettings;
 import dev.quorate.client.core.SessionClaim;
 import dev.quorate.client.resp.RespValue;
@@ -128,7 +129,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
         public QuorateClient connect() {
             QuorateClient client = build();
             try {
-                client.ping();
+                client.ping(deadline);
                 return client;
             } catch (RuntimeException failure) {
                 client.close();
@@ -155,8 +156,26 @@ public final class QuorateClient implements Locks, AutoCloseable {
     }
 
     /// Waits until a node replies, and returns the id of its cluster.
-    public String ping() {
-        return calls.call(ClientCommand.of(ClientCommand.Kind.PLAIN, "Q.INFO")).at(1).text();
+    public String ping(Duration limit) {
+        return calls.within(limit)
+                .call(ClientCommand.of(ClientCommand.Kind.PLAIN, "Q.INFO"))
+                .at(1)
+                .text();
+    }
+
+    /// The counts since the start.
+    public ClientStats stats() {
+        return calls.driver()
+                .get(core -> {
+                    ClientCounters now = core.counters();
+                    return new ClientStats(
+                            now.replied,
+                            now.rejected,
+                            now.unknown,
+                            now.retries,
+                            now.lostClaims,
+                            now.connections);
+                });
     }
 
     /// One entity of a type that the nodes host.

@@ -64,7 +64,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         var unused =
                 result.whenComplete((value, failure) -> {
                     if (failure != null) {
-                        var released = lock.closeAsync();
+                        var unusedRelease = lock.closeAsync();
                     }
                 });
         return result;

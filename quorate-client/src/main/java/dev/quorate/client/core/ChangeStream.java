@@ -54,7 +54,7 @@ public final class ChangeStream {
 
     private void replied(CallEnd end) {
         if (end instanceof CallEnd.NotApplied refusal) {
-            if (refusal.code().equals("TRYAGAIN") && !core.isClosed()) {
+            if (refusal.code().equals("TRYAGAIN")) {
                 poll();
             } else {
                 listener.ended(refusal);

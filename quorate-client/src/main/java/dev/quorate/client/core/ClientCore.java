@@ -27,6 +27,7 @@ public final class ClientCore {
     final ClientTimers timers;
     final NodeConnections connections;
     final RandomGenerator random;
+    final ClientCounters counters = new ClientCounters();
     private final ClientSettings settings;
     private final String clientId;
     private final Set<RetriedCall> calls = new LinkedHashSet<>();
@@ -121,6 +122,12 @@ public final class ClientCore {
         return clientId + "-" + ++lastSequence;
     }
 
+    /// The counts at this step.
+    public ClientCounters counters() {
+        counters.connections = connections.count();
+        return counters;
+    }
+
     boolean isClosed() {
         return isClosed;
     }
@@ -148,6 +155,6 @@ public final class ClientCore {
         if (last != null) {
             last.end();
         }
-        open.forEach(call -> call.giveUp(CLOSED.sentence()));
+        open.forEach(call -> call.giveUp(CLOSED.code(), CLOSED.sentence()));
     }
 }

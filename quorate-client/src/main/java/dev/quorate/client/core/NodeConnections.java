@@ -321,6 +321,10 @@ final class NodeConnections {
                 });
     }
 
+    int count() {
+        return open.size();
+    }
+
     void close() {
         open.values().forEach(NodeConnection::close);
         open.clear();

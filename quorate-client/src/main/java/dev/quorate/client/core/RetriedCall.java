@@ -56,7 +56,7 @@ public final class RetriedCall {
         this.listener = listener;
         this.avoided = avoided;
         untilNanos = core.timers.nanos() + limitNanos;
-        deadline = core.timers.after(limitNanos, () -> giveUp("the deadline has passed"));
+        deadline = core.timers.after(limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
         pause = core.timers.after(0, resume);
     }
 
@@ -73,6 +73,7 @@ public final class RetriedCall {
         NodeConnection connection = connections.choose(command, avoided);
         if (connection != null && identify(connection)) {
             isInFlight = true;
+            core.counters.retries += address.isEmpty() ? 0 : 1;
             address = connection.address;
             connection.send(words(), core.timers.nanos(), new Sent(connection));
             return;
@@ -166,12 +167,12 @@ public final class RetriedCall {
     }
 
     /// Ends the call without a result.
-    void giveUp(String why) {
+    void giveUp(String code, String why) {
         String cause =
                 isInFlight
                         ? address + " has not replied"
                         : Objects.requireNonNullElseGet(lastFailure, core.connections::whyNone);
-        fail("TRYAGAIN", why + ": " + cause);
+        fail(code, why + ": " + cause);
     }
 
     /// A write is rejected only if every attempt was (rule C2).
@@ -188,6 +189,9 @@ public final class RetriedCall {
     private void end(CallEnd end) {
         if (!hasEnded) {
             cancel();
+            core.counters.replied += end instanceof CallEnd.Replied ? 1 : 0;
+            core.counters.rejected += end instanceof CallEnd.NotApplied ? 1 : 0;
+            core.counters.unknown += end instanceof CallEnd.InDoubt ? 1 : 0;
             listener.accept(end);
         }
     }

@@ -167,6 +167,7 @@ public final class SessionClaim {
     void fail(CallEnd.NotApplied cause) {
         release(() -> {});
         if (isGiven) {
+            core.counters.lostClaims++;
             listener.lost();
         } else {
             listener.failed(cause);

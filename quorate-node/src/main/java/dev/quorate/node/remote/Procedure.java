@@ -38,8 +38,9 @@ public record Procedure(
         int bytesMax =
                 body instanceof Asks ? EntityLimits.READ_REPLY_BYTES : EntityLimits.VALUE_BYTES;
         return new Procedure(
-                Objects.requireNonNull(
-                        ClientJson.of(formats.strict(message, "the message of " + name).codec())),
+                Objects.<ClientJson<@Nullable Object>>requireNonNull(
+                        ClientJson.<@Nullable Object>of(
+                                formats.strict(message, "the message of " + name).codec())),
                 formats.reply(message, "the reply of " + name, bytesMax),
                 formats,
                 body);

@@ -73,8 +73,8 @@ public final class RemoteError extends RuntimeException {
     public static RemoteError of(Throwable failure) {
         return switch (failure) {
             case RemoteError error -> error;
-            case CompletionException wrapper when wrapper.getCause() instanceof Throwable cause ->
-                    of(cause);
+            case CompletionException wrapper when wrapper.getCause() != null ->
+                    of(wrapper.getCause());
             case ServiceFullException full ->
                     new RemoteError(Code.LIMIT, full.outcome().sentence());
             case RejectedException rejected -> of(rejected.outcome());

@@ -1,0 +1,61 @@
+package dev.quorate.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MessageJsonTest {
+    private final MessageCodec codec = new JacksonMessages();
+
+    sealed interface Reason {}
+
+    record Missing(long amount, Optional<Instant> since) implements Reason {}
+
+    record Closed() implements Reason {}
+
+    interface Step<T> extends Write<T> {}
+
+    record Check(Reason last) implements Step<List<Reason>> {}
+
+    record Open<T>() implements Read<T> {}
+
+    @Test
+    void theReplyTypeIsFoundThroughGenericInterfaces() {
+        assertThat(codec.decode("[{\"type\":\"Closed\"}]", NamedJson.replyTypeOf(Check.class)))
+                .isEqualTo(List.of(new Closed()));
+        assertThatThrownBy(() -> NamedJson.replyTypeOf(Open.class))
+                .hasMessageContaining("does not name its reply");
+    }
+
+    @Test
+    void sealedInterfacesAndTimesAreWrittenAsNodesWriteThem() {
+        assertThat(codec.encode(new Check(new Missing(5, Optional.of(Instant.EPOCH)))))
+                .isEqualTo(
+                        "{\"last\":{\"type\":\"Missing\",\"amount\":5,\"since\":\"1970-01-01T00:00:00Z\"}}");
+    }
+
+    @Test
+    void aNamedValueIsDecodedOnlyAsAClassThatTheCallerPermits() {
+        NamedJson reason = new NamedJson("Missing", "{\"amount\":5,\"newer\":1}", codec);
+        assertThat(reason.as(Reason.class)).contains(new Missing(5, Optional.empty()));
+        assertThat(reason.as(Closed.class)).isEmpty();
+        assertThat(reason.as(Object.class)).isEmpty();
+    }
+
+    @Test
+    void badOptionsAreNamedBeforeAnyConnection() {
+        assertThatThrownBy(() -> QuorateClient.builder("q1")).hasMessageContaining("host:port");
+        assertThatThrownBy(() -> QuorateClient.builder("q1:1").session(Duration.ofSeconds(1)))
+                .hasMessageContaining("5 to 300");
+        assertThatThrownBy(
+                        () -> QuorateClient.builder("q1:1").deadline(Duration.ofHours(1)).build())
+                .hasMessageContaining("4 minutes");
+    }
+}

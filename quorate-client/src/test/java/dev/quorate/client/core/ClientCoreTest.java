@@ -1,0 +1,314 @@
+package dev.quorate.client.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.client.resp.RespStream;
+import dev.quorate.client.resp.RespValue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Steps one client, and plays its nodes by hand. Those reply to logins and `Q.INFO` at once.
+class ClientCoreTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final long LOG_MICROS = 7_000_000_000L;
+
+    private final List<Sent> sent = new ArrayList<>();
+    private final Map<Long, String> open = new TreeMap<>();
+    private final ArrayDeque<Runnable> automatic = new ArrayDeque<>();
+    private final List<CallEnd> ends = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
+    private final Set<String> silent = new HashSet<>();
+    private String hello = "%0\r\n";
+    private String cluster = "c1";
+    private String slots = "*0\r\n";
+    private ClientTime now = new ClientTime(Long.MAX_VALUE - SECOND, 5);
+    private final ClientCore core =
+            new ClientCore(
+                    new ClientSettings(List.of("a:1", "b:1"), List.of(), 15_000),
+                    new Nodes(),
+                    new Random(1),
+                    now);
+
+    private record Sent(long connection, String address, String tag, List<String> words) {
+        String text() {
+            return String.join(" ", words);
+        }
+    }
+
+    private final class Nodes implements ClientNetwork {
+        @Override
+        public void connect(long connection, String address) {
+            open.put(connection, address);
+        }
+
+        @Override
+        public void send(long connection, byte[] bytes) {
+            RespStream stream = new RespStream();
+            stream.add(bytes, bytes.length);
+            List<String> words = stream.next().items().stream().map(RespValue::text).toList();
+            String info = "*4\r\n:1\r\n+" + cluster + "\r\n:" + LOG_MICROS + "\r\n" + slots;
+            if (words.get(0).equals("Q.TAG") && !words.get(2).equals("Q.INFO")) {
+                sent.add(
+                        new Sent(
+                                connection,
+                                open.get(connection),
+                                words.get(1),
+                                words.subList(2, words.size())));
+            } else if (!silent.contains(open.get(connection))) {
+                String reply =
+                        words.size() == 1
+                                ? info
+                                : words.size() == 2 ? hello : push(words.get(1), info);
+                automatic.add(() -> receive(connection, reply));
+            }
+        }
+
+        @Override
+        public void close(long connection) {
+            open.remove(connection);
+        }
+    }
+
+    private final class Events implements SessionClaim.Listener {
+        @Override
+        public void given(long token) {
+            events.add("given " + token);
+        }
+
+        @Override
+        public void first() {
+            events.add("first");
+        }
+
+        @Override
+        public void lost() {
+            events.add("lost");
+        }
+
+        @Override
+        public void missed() {
+            events.add("missed");
+        }
+
+        @Override
+        public void failed(CallEnd.NotApplied cause) {
+            events.add(cause.code());
+        }
+    }
+
+    private static String push(String tag, String reply) {
+        return ">3\r\n+q.reply\r\n:" + tag + "\r\n" + reply;
+    }
+
+    private void receive(long connection, String reply) {
+        byte[] bytes = reply.getBytes(UTF_8);
+        core.received(connection, bytes, bytes.length);
+    }
+
+    private void step(Runnable input) {
+        core.step(now, input);
+        while (!automatic.isEmpty()) {
+            core.step(now, automatic.remove());
+        }
+    }
+
+    private void pass(long millis) {
+        for (long passed = 0; passed < millis; passed += 10) {
+            now = now.plusMillis(10);
+            step(() -> {});
+        }
+    }
+
+    private Sent last() {
+        return sent.get(sent.size() - 1);
+    }
+
+    private void reply(Sent command, String reply) {
+        step(() -> receive(command.connection(), push(command.tag(), reply + "\r\n")));
+    }
+
+    private void write(String key) {
+        step(() ->
+                core.call(
+                        ClientCommand.onKey(
+                                ClientCommand.Kind.WRITE, "Q.WRITE", "t", key, "Add", "{}"),
+                        10 * SECOND,
+                        ends::add));
+    }
+
+    private SessionClaim lock(long waitNanos) {
+        List<SessionClaim> claim = new ArrayList<>();
+        step(() ->
+                claim.add(
+                        core.claim(
+                                new SessionClaim.Spec(
+                                        SessionClaim.Kind.LOCK, "x", "", waitNanos, 10 * SECOND),
+                                new Events())));
+        if (last().text().startsWith("Q.SESSION OPEN")) {
+            reply(last(), "*2\r\n:9\r\n:15000");
+        }
+        return claim.get(0);
+    }
+
+    private SessionClaim heldLock() {
+        SessionClaim claim = lock(60 * SECOND);
+        reply(last(), "*2\r\n:41\r\n:1");
+        assertThat(events).containsExactly("given 41", "first");
+        return claim;
+    }
+
+    @Test
+    void aWriteIsResentToAnotherNodeWithTheSameIdAndAnExpiryInLogTime() {
+        write("k");
+        Sent first = last();
+        assertThat(first.words().get(7)).isEqualTo(Long.toString(LOG_MICROS + 15_000_000));
+        step(() -> core.disconnected(first.connection(), "reset", false));
+        pass(20);
+        assertThat(last().address()).isNotEqualTo(first.address());
+        assertThat(last().words()).isEqualTo(first.words());
+        reply(last(), "+5");
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
+    }
+
+    @Test
+    void aWriteIsRejectedOnlyIfEveryAttemptWas() {
+        for (String first : List.of("-TRYAGAIN no leader", "-UNKNOWN link broke")) {
+            write("k");
+            reply(last(), first);
+            pass(20);
+            reply(last(), "-INVALID EXPIRED too late");
+        }
+        assertThat(ends.get(0)).isEqualTo(new CallEnd.NotApplied("INVALID", "EXPIRED too late"));
+        assertThat(ends.get(1)).isInstanceOf(CallEnd.InDoubt.class);
+    }
+
+    @Test
+    void aCallWithoutAReplyDelaysNoOtherAndIsUnknownAtItsDeadline() {
+        write("stuck");
+        write("other");
+        reply(last(), "+1");
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
+        pass(10_000);
+        assertThat(ends.get(1)).isInstanceOf(CallEnd.InDoubt.class);
+    }
+
+    @Test
+    void aSilentNodeIsGivenUpBeforeTheDeadline() {
+        write("k");
+        Sent first = last();
+        silent.add(first.address());
+        pass(3_000);
+        assertThat(open).doesNotContainKey(first.connection());
+        assertThat(last().address()).isNotEqualTo(first.address());
+    }
+
+    @Test
+    void commandsGoToTheLeaderOfTheirSlot() {
+        assertThat(List.of(ClusterMap.slotOf("123456789"), ClusterMap.slotOf("a{123456789}b")))
+                .containsOnly(0x31c3);
+        slots = "*1\r\n*3\r\n:12000\r\n:13000\r\n+c:1\r\n";
+        write("123456789");
+        write("123456789");
+        assertThat(last().address()).isEqualTo("c:1");
+    }
+
+    @Test
+    void aWrongPasswordFailsAtOnceAndSendsNoCommand() {
+        hello = "-WRONGPASS invalid username-password pair\r\n";
+        write("k");
+        assertThat(sent).isEmpty();
+        assertThat(((CallEnd.NotApplied) ends.get(0)).code()).isEqualTo("WRONGPASS");
+    }
+
+    @Test
+    void aWriteIsNotResentToAnotherCluster() {
+        write("k");
+        cluster = "c2";
+        step(() -> List.copyOf(open.keySet()).forEach(id -> core.disconnected(id, "reset", false)));
+        pass(2_000);
+        assertThat(sent).hasSize(1);
+        assertThat(((CallEnd.InDoubt) ends.get(0)).sentence()).contains("belongs to cluster c2");
+    }
+
+    @Test
+    void aLockIsLostAThirdOfTheLifetimeEarlyCountedFromTheSending() {
+        heldLock();
+        pass(3_000);
+        Sent renewal = last();
+        assertThat(renewal.text()).isEqualTo("Q.SESSION RENEW 9");
+        assertThat(renewal.connection()).isNotEqualTo(sent.get(1).connection());
+        pass(1_000);
+        reply(renewal, ":14000");
+        pass(7_990);
+        assertThat(events).doesNotContain("lost");
+        pass(10);
+        assertThat(events).endsWith("lost");
+    }
+
+    @Test
+    void theWallClockEndsALockOnAMachineThatWasSuspendedAndNoReplyRevivesIt() {
+        SessionClaim claim = heldLock();
+        pass(3_000);
+        now = new ClientTime(now.nanos(), now.wallMillis() + 7_000);
+        reply(last(), ":15000");
+        assertThat(events).endsWith("lost");
+        assertThat(claim.isFirst()).isFalse();
+    }
+
+    @Test
+    void aRenewalWithoutAReplyIsSentToAnotherNodeAndSkipsTheBatch() {
+        heldLock();
+        pass(3_000);
+        Sent first = last();
+        pass(1_500);
+        assertThat(last().text()).isEqualTo("Q.SESSION RENEW 9 NOW");
+        assertThat(last().address()).isNotEqualTo(first.address());
+    }
+
+    @Test
+    void aWaiterQueuesAgainInANewSession() {
+        lock(60 * SECOND);
+        reply(last(), "*2\r\n:41\r\n:0");
+        assertThat(last().text()).startsWith("Q.AWAIT 9 1");
+        reply(last(), "-ENDED it has expired");
+        reply(last(), "*2\r\n:10\r\n:15000");
+        assertThat(last().text()).startsWith("Q.CLAIM 10 1 LOCK x");
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aMissedLockIsReleasedAndAReleaseThatIsRefusedEndsTheRenewals() {
+        lock(0);
+        reply(last(), "*2\r\n:41\r\n:0");
+        assertThat(events).containsExactly("missed");
+        assertThat(last().text()).isEqualTo("Q.RELEASE 9 1");
+        reply(last(), "-NOPERM no right");
+        pass(5_000);
+        assertThat(last().text()).isEqualTo("Q.RELEASE 9 1");
+    }
+
+    @Test
+    void closingReportsTheLossBeforeTheSessionEnds() {
+        heldLock();
+        write("k");
+        step(() -> core.close(() -> events.add("closed")));
+        assertThat(events).endsWith("lost");
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.InDoubt.class);
+        assertThat(last().text()).isEqualTo("Q.SESSION CLOSE 9");
+        reply(last(), "+OK");
+        assertThat(events).endsWith("closed");
+        assertThat(open).isEmpty();
+        write("k");
+        lock(0);
+        assertThat(ends).endsWith(ClientCore.CLOSED);
+        assertThat(events).endsWith("CLOSED");
+    }
+}

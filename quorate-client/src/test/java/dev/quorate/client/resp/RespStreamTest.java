@@ -1,0 +1,86 @@
+package dev.quorate.client.resp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class RespStreamTest {
+    private static final byte[] REPLIES =
+            ("%1\r\n+proto\r\n:3\r\n>3\r\n$7\r\nq.reply\r\n:7\r\n*3\r\n$4\r\nä\r\n\r\n*0\r\n_\r\n"
+                            + "-REFUSED NoCredit {\"missing\": 1}\r\n$-1\r\n")
+                    .getBytes(UTF_8);
+
+    private static List<RespValue> read(byte[] bytes, int pieceBytes) {
+        RespStream stream = new RespStream();
+        List<RespValue> all = new ArrayList<>();
+        for (int at = 0; at < bytes.length; at += pieceBytes) {
+            byte[] piece = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + pieceBytes));
+            stream.add(piece, piece.length);
+            for (RespValue value = stream.next(); value != null; value = stream.next()) {
+                all.add(value);
+            }
+        }
+        return all;
+    }
+
+    @Test
+    void repliesAreTheSameHoweverTheirBytesAreSplit() {
+        RespValue nested =
+                new RespValue.Items(
+                        List.of(
+                                new RespValue.Text("ä\r\n"),
+                                new RespValue.Items(List.of()),
+                                new RespValue.Nil()));
+        for (int pieceBytes = 1; pieceBytes <= REPLIES.length; pieceBytes++) {
+            assertThat(read(REPLIES, pieceBytes))
+                    .containsExactly(
+                            new RespValue.Items(
+                                    List.of(new RespValue.Text("proto"), new RespValue.Int(3))),
+                            new RespValue.Push(
+                                    List.of(
+                                            new RespValue.Text("q.reply"),
+                                            new RespValue.Int(7),
+                                            nested)),
+                            new RespValue.Failure("REFUSED", "NoCredit {\"missing\": 1}"),
+                            new RespValue.Nil());
+        }
+    }
+
+    @Test
+    void aLargeCommandIsReadBackInPieces() {
+        String large = "é".repeat(1 << 20);
+        assertThat(read(RespStream.encode(List.of("", large)), 1_000))
+                .containsExactly(
+                        new RespValue.Items(
+                                List.of(new RespValue.Text(""), new RespValue.Text(large))));
+    }
+
+    @Test
+    void anotherProtocolIsNamedAtItsFirstByte() {
+        assertThatThrownBy(() -> read("H".getBytes(UTF_8), 1)).hasMessageContaining("not RESP");
+    }
+
+    @Test
+    void damagedRepliesGiveValuesOrTheDocumentedException() {
+        Random random = new Random(1);
+        int refused = 0;
+        for (int round = 0; round < 20_000; round++) {
+            byte[] damaged = REPLIES.clone();
+            damaged[random.nextInt(damaged.length)] = REPLIES[random.nextInt(damaged.length)];
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+            Throwable failure = catchThrowable(() -> read(damaged, 1 + random.nextInt(40)));
+            if (failure != null) {
+                assertThat(failure).as("round %d", round).isInstanceOf(IllegalStateException.class);
+                refused++;
+            }
+        }
+        assertThat(refused).isPositive();
+    }
+}

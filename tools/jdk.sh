@@ -28,6 +28,8 @@ run_java() { # run_java JAR LIBRARIES MAIN ARGUMENT...: replaces this shell by a
     # What makes a start fast, if it is there: JavaCommand does the same for processes that Java starts.
     fast=(-Djava.library.path="$(dirname "$jar")/native")
     [ "$cache" -nt "$jar" ] && fast+=(-XX:AOTCache="$cache" '-Xlog:aot*=off')
+    # `quorate lock` gives these back to its command.
+    export QUORATE_CALLER_LC_ALL=${LC_ALL:-} QUORATE_CALLER_MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-}
     # Without it Java cannot use paths with letters beyond ASCII where the locale is C.
     export LC_ALL=C.UTF-8
     # Each arena of glibc keeps freed memory, and by default there are eight for each processor.

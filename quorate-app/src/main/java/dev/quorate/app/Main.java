@@ -18,6 +18,7 @@ import dev.quorate.app.cli.InitCommand;
 import dev.quorate.app.cli.JoinCommand;
 import dev.quorate.app.cli.JournalCommand;
 import dev.quorate.app.cli.LeaveCommand;
+import dev.quorate.app.cli.LockCommand;
 import dev.quorate.app.cli.NodesCommand;
 import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
@@ -87,6 +88,7 @@ public final class Main implements Runnable {
                     TransactionsCommand.class,
                     QueriesCommand.class,
                     EntityCommand.class,
+                    LockCommand.class,
                     DebugCommand.class,
                     WhatIfCommand.class,
                     InitCommand.class,
@@ -142,6 +144,8 @@ public final class Main implements Runnable {
         line.registerConverter(Duration.class, Main::duration);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
+        // the arguments of another program are passed on as they are
+        line.setExpandAtFiles(!asked.contains(LockCommand.class));
         line.setExecutionStrategy(Main::execute);
         line.setExecutionExceptionHandler(Main::explain);
         IParameterExceptionHandler usage = line.getParameterExceptionHandler();

@@ -1,0 +1,167 @@
+package dev.quorate.app.cli;
+
+import dev.quorate.app.PrivateFiles;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.redisdata.RedisEndpoint;
+import dev.quorate.client.CallRejectedException;
+import dev.quorate.client.QuorateClient;
+import dev.quorate.client.RemoteLock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate lock`: runs a command under a fenced lock.
+@Command(
+        name = "lock",
+        description = {
+            "Runs a command while it holds a lock of the cluster, with the fencing token in"
+                    + " QUORATE_LOCK_TOKEN. Write -- before the command.",
+            "The exit code is that of the command; 75 if others held the lock all the time, and 76"
+                    + " if it was lost, which stops the command and its children.",
+        })
+public final class LockCommand implements Callable<Integer> {
+    private static final int NOT_ACQUIRED = 75;
+    private static final int LOST = 76;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments.")
+    private List<String> command = new ArrayList<>();
+
+    @Option(
+            names = "--server",
+            paramLabel = "URL",
+            split = ",",
+            defaultValue = "${env:QUORATE_SERVER:-127.0.0.1:7000}",
+            description =
+                    "Redis ports of nodes: HOST:PORT or redis://USER@HOST:PORT, with TLS rediss://."
+                        + " The first one gives the user and TLS. Default: QUORATE_SERVER, or the"
+                        + " dev cluster.")
+    private List<String> servers = new ArrayList<>();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description =
+                    "How long to wait for other holders, such as 0s or 5m; default: no limit.")
+    private Duration limit = ChronoUnit.FOREVER.getDuration();
+
+    @Option(
+            names = "--session",
+            paramLabel = "TIME",
+            description =
+                    "When the lock of a lost machine is free, from 5s to 5m; default: 15s. After a"
+                            + " loss the command has a sixth of it to stop.")
+    private Duration session = Duration.ofSeconds(15);
+
+    @Option(names = "--password-file", paramLabel = "FILE", description = "The user's password.")
+    private @Nullable Path password;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "CA of the nodes' certificates (PEM); default: those of the JDK.")
+    private @Nullable Path authority;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate (PEM).")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "Private key of --cert (PEM, PKCS #8).")
+    private @Nullable Path key;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    @SuppressWarnings("try") // the shutdown hook closes the client, too
+    public Integer call() throws IOException, InterruptedException {
+        try (QuorateClient client = connect()) {
+            LockedProcess process = new LockedProcess(session.dividedBy(6));
+            // a signal frees the lock, or the place in its queue, but only after the command has
+            // ended
+            Runtime.getRuntime()
+                    .addShutdownHook(
+                            new Thread(() -> {
+                                process.stop();
+                                client.close();
+                            }));
+            RemoteLock lock = client.tryLock(name, limit).orElse(null);
+            if (lock == null) {
+                return report(
+                        NOT_ACQUIRED, "others hold the lock " + name + ": see `quorate locks`");
+            }
+            int code = process.run(command, environment(lock.token()), lock.lost());
+            return lock.isHeld() || !client.isOpen()
+                    ? code
+                    : report(LOST, "the lock " + name + " was lost, so the command was stopped");
+        } catch (CallRejectedException | IllegalArgumentException refused) {
+            throw new CommandFailure("The lock was not taken: " + refused.getMessage(), refused);
+        }
+    }
+
+    private int report(int code, String sentence) {
+        spec.commandLine().getErr().println("quorate: " + sentence);
+        spec.commandLine().getErr().flush();
+        return code;
+    }
+
+    private QuorateClient connect() throws IOException {
+        PrivateFiles.warnIfShared(password, spec.commandLine().getErr());
+        PrivateFiles.warnIfShared(key, spec.commandLine().getErr());
+        RedisEndpoint first =
+                RedisEndpoint.parse(
+                        servers.getFirst(),
+                        new RedisEndpoint.Secrets(password, authority, certificate, key));
+        List<String> addresses = new ArrayList<>();
+        for (String server : servers) {
+            addresses.add(
+                    RedisEndpoint.parse(server, new RedisEndpoint.Secrets(null, null, null, null))
+                            .toString());
+        }
+        QuorateClient.Builder builder =
+                QuorateClient.builder(addresses.toArray(String[]::new)).session(session);
+        if (!first.password().isEmpty()) {
+            builder.user(
+                    first.user().isEmpty() ? "default" : first.user().toUtf8(),
+                    first.password().toUtf8());
+        }
+        Optional.ofNullable(first.tls()).ifPresent(builder::tls);
+        return builder.connect();
+    }
+
+    private Map<String, String> environment(long token) {
+        Map<String, String> all = new HashMap<>(System.getenv());
+        all.put("QUORATE_LOCK_NAME", name);
+        all.put("QUORATE_LOCK_TOKEN", Long.toString(token));
+        // the start script sets these for Java
+        for (String variable : List.of("LC_ALL", "MALLOC_ARENA_MAX")) {
+            String own = all.remove("QUORATE_CALLER_" + variable);
+            if (own != null) {
+                all.compute(variable, (_, _) -> own.isEmpty() ? null : own);
+            }
+        }
+        return all;
+    }
+}

@@ -14,12 +14,14 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <aeron.version>1.49.3</aeron.version>
+    <curator.version>5.9.0</curator.version>
     <grpc.version>1.70.0</grpc.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <ignite.version>3.1.0</ignite.version>
     <jetcd.version>0.8.5</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <!-- the version that SOFAJRaft uses -->
     <rocksdb.version>8.8.1</rocksdb.version>
     <!-- Aeron's buffers -->
@@ -27,6 +29,34 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.version}</version>
+      <exclusions>
+        <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator.version}</version>
+      <exclusions>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>1.1.10.8</version>
+      <!-- a server of ZooKeeper needs it, and does not declare it -->
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-node</artifactId>

@@ -5,15 +5,21 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
+import dev.quorate.sim.Bank;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.api.lock.LockGrpc;
+import io.etcd.jetcd.api.lock.LockRequest;
+import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -28,7 +34,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd: three processes of the `etcd` program without encryption, and one group.
-final class EtcdSystem implements Bank {
+final class EtcdSystem implements Bank, LockService {
     private static final int KEYS = 4096;
     private static final int CHANNELS = 8;
 
@@ -43,7 +49,7 @@ final class EtcdSystem implements Bank {
 
     private EtcdSystem() {}
 
-    static PeerSystem start(Setup setup) throws IOException {
+    static EtcdSystem start(Setup setup) throws IOException {
         EtcdSystem system = new EtcdSystem();
         List<Integer> ports = Setup.freePorts(2 * Setup.MEMBERS);
         StringJoiner members = new StringJoiner(",");
@@ -201,16 +207,32 @@ final class EtcdSystem implements Bank {
         } while (!last.getSucceeded());
     }
 
+    /// The lock service of etcd, with a lease that outlasts the run.
+    @Override
+    public Holder connect() {
+        ManagedChannel channel = nextChannel();
+        long lease =
+                LeaseGrpc.newBlockingStub(channel)
+                        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(86_400).build())
+                        .getID();
+        LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(channel);
+        return name -> {
+            LockRequest request =
+                    LockRequest.newBuilder()
+                            .setName(ByteString.copyFromUtf8(name))
+                            .setLease(lease)
+                            .build();
+            UnlockRequest release =
+                    UnlockRequest.newBuilder().setKey(locks.lock(request).getKey()).build();
+            return () -> {
+                var _ = locks.unlock(release);
+            };
+        };
+    }
+
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        processes.forEach(Process::destroy);
-        for (Process process : processes) {
-            try {
-                process.waitFor();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        Setup.stop(processes);
     }
 }

@@ -60,6 +60,12 @@ record Setup(Path directory, int groups) {
         }
     }
 
+    /// Ends processes, and waits for them.
+    static void stop(List<Process> processes) {
+        processes.forEach(Process::destroy);
+        processes.forEach(process -> process.onExit().join());
+    }
+
     static void pause(Duration duration) {
         try {
             new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS);

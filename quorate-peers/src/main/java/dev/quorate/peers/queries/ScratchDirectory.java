@@ -7,17 +7,17 @@ import java.nio.file.Path;
 import org.apache.lucene.util.IOUtils;
 
 /// A temporary directory that is removed when it is closed, or when the JVM is interrupted.
-final class ScratchDirectory implements AutoCloseable {
+public final class ScratchDirectory implements AutoCloseable {
     private static final int ATTEMPTS = 5;
 
     private final Path path;
 
-    ScratchDirectory() throws IOException {
-        path = Files.createTempDirectory("quorate-queries-");
+    public ScratchDirectory() throws IOException {
+        path = Files.createTempDirectory("quorate-bench-");
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 

@@ -16,6 +16,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-entities</artifactId>
     </dependency>
     <dependency>

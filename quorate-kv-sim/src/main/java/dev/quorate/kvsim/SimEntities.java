@@ -189,11 +189,15 @@ final class SimEntities extends SimProgram {
                                 Faults.fullDisks(random).withLossesMax(0),
                                 StoreScenario.drawFaults(random),
                                 StoreScenario.drawFaults(random)));
+        start(config, seconds, faults);
+    }
+
+    void start(SimConfig config, int seconds, Faults faults) {
         cluster.create(this, config, faults, seconds, ClusterVersion.LATEST);
         awaitNodes();
     }
 
-    private void awaitNodes() {
+    void awaitNodes() {
         cluster.simulation().heal();
         cluster.await(
                 "all nodes to be ready",
@@ -390,6 +394,9 @@ final class SimEntities extends SimProgram {
                 && running.gate().isAnnounced()) {
             if (known.incarnation() == bootEpoch) {
                 ready.put(process.id, running);
+                if (ports != null) {
+                    ports.listen(process, programOf(process.id));
+                }
                 return;
             }
             cluster.propose(

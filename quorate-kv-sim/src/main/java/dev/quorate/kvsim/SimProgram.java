@@ -32,6 +32,9 @@ abstract class SimProgram implements SimApplication {
 
     private final TreeMap<NodeId, StoreProcess> processes = new TreeMap<>();
 
+    /// Null unless clients that are not nodes connect.
+    @Nullable ClientPorts ports;
+
     /// Repeated actions end when this changes.
     private int phase;
 
@@ -139,7 +142,16 @@ abstract class SimProgram implements SimApplication {
 
     @Override
     public void started(NodeId node, MetadataView view) {
-        StoreProcess process = new StoreProcess(cluster, node, this::receive);
+        StoreProcess process =
+                new StoreProcess(
+                        cluster,
+                        node,
+                        () -> {
+                            receive();
+                            if (ports != null) {
+                                ports.pump(node);
+                            }
+                        });
         processes.put(node, process);
         effect(node, new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
         prepare(process);
@@ -188,6 +200,9 @@ abstract class SimProgram implements SimApplication {
 
     @Override
     public void crashed(NodeId node) {
+        if (ports != null) {
+            ports.crashed(node);
+        }
         Objects.requireNonNull(processes.remove(node)).crash();
         receive();
     }

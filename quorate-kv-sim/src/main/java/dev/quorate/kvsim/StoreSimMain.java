@@ -33,7 +33,8 @@ public final class StoreSimMain {
                         BankScenario.values(),
                         QueryScenario.values(),
                         GrayScenario.values(),
-                        EntityScenario.values())
+                        EntityScenario.values(),
+                        ClientScenario.values())
                 .flatMap(Stream::of)
                 .toList();
     }

@@ -1,0 +1,84 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.node.Procedures;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The listeners of a program's nodes, and the connections that clients have to them.
+final class ClientPorts {
+    private static final String BALANCER = "balancer:1";
+
+    final SimProgram program;
+    final Procedures procedures;
+    private final TreeMap<NodeId, StoreProcess> listening = new TreeMap<>();
+    private final List<SimSocket> sockets = new ArrayList<>();
+
+    ClientPorts(SimProgram program, Procedures procedures) {
+        this.program = program;
+        this.procedures = procedures;
+        program.ports = this;
+    }
+
+    /// The addresses of all nodes, or that of a load balancer.
+    List<String> addresses() {
+        return program.random.chance(0.25)
+                ? List.of(BALANCER)
+                : IntStream.rangeClosed(1, program.cluster.config().nodes())
+                        .mapToObj(node -> node + ":1")
+                        .toList();
+    }
+
+    /// Serves the clients of a process that has registered.
+    void listen(StoreProcess process, StateMachineFactory machines) {
+        process.node.startRemote(machines, procedures);
+        listening.put(process.id, process);
+    }
+
+    /// @return null if the node does not listen
+    @Nullable SimSocket connect(String address, Consumer<byte[]> received, Runnable reset) {
+        if (listening.isEmpty()) {
+            return null;
+        }
+        StoreProcess node =
+                address.equals(BALANCER)
+                        ? program.random.pick(List.copyOf(listening.values()))
+                        : listening.get(new NodeId(Long.parseLong(address.replace(":1", ""))));
+        if (node == null) {
+            return null;
+        }
+        SimSocket socket = new SimSocket(program.cluster, node, received, reset);
+        sockets.add(socket);
+        return socket;
+    }
+
+    /// Lets the connections of a process work, after each of its steps.
+    void pump(NodeId node) {
+        for (SimSocket socket : List.copyOf(sockets)) {
+            if (socket.node.id.equals(node)) {
+                socket.pump();
+            }
+        }
+        sockets.removeIf(socket -> !socket.isOpen());
+    }
+
+    void crashed(NodeId node) {
+        listening.remove(node);
+        sockets.stream().filter(socket -> socket.node.id.equals(node)).forEach(SimSocket::crash);
+        sockets.removeIf(socket -> !socket.isOpen());
+    }
+
+    /// Whether commands of earlier attempts are still on their way.
+    boolean hasLateCommands() {
+        return sockets.stream().anyMatch(SimSocket::isStalled);
+    }
+
+    int connections() {
+        return sockets.size();
+    }
+}

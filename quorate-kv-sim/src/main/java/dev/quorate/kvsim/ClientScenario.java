@@ -1,0 +1,171 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.raft.RaftConfig;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The scenarios that run the production client against the production listeners, while vShards
+/// move.
+public enum ClientScenario implements CountingScenario {
+    /// Faults of nodes; lost and late replies; clients that pause, crash and have wrong clocks.
+    CLIENTS,
+
+    /// Nodes restart one by one: every call succeeds, and no lock is lost.
+    CLIENTS_RESTART;
+
+    private static final int SECONDS = 8;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        Entities hosted = Entities.of(ClientLists.LIST);
+        SimEntities program = new SimEntities(cluster, hosted, hosted);
+        return program.play("a client", new Run(program, this == CLIENTS_RESTART)::play);
+    }
+
+    private static final class Run {
+        private final SimEntities program;
+        private final SimCluster cluster;
+        private final Prng random;
+        private final boolean isCalm;
+        private final ClientPorts ports;
+        private final ClientLists lists;
+        private final ClientLocks locks;
+        private final List<SimClient> clients = new ArrayList<>();
+
+        Run(SimEntities program, boolean isCalm) {
+            this.program = program;
+            this.isCalm = isCalm;
+            cluster = program.cluster;
+            random = program.random;
+            ports = new ClientPorts(program, ClientLists.PROCEDURES);
+            lists = new ClientLists(program);
+            locks = new ClientLocks(program);
+            lists.isCalm = isCalm;
+            locks.isCalm = isCalm;
+        }
+
+        void play() {
+            ClientLists.KEYS.forEach(program::use);
+            program.start(
+                    config(), SECONDS, isCalm ? Faults.NONE : StoreScenario.drawFaults(random));
+            for (int i = 0; i < 3; i++) {
+                addClient();
+            }
+            program.repeat(
+                    Duration.ofMillis(random.pick(List.of(150, 500))),
+                    () -> lists.next(anyClient()));
+            program.repeat(
+                    Duration.ofMillis(random.pick(List.of(200, 800))),
+                    () -> locks.next(anyClient()));
+            program.repeat(
+                    Duration.ofMillis(random.pick(List.of(700, 3_000))),
+                    new MoveOperator(program)::act);
+            if (isCalm) {
+                restartNodes();
+            } else {
+                program.repeat(Duration.ofMillis(random.pick(List.of(300, 1_500))), this::disturb);
+                cluster.storm(1);
+            }
+            check();
+        }
+
+        private SimConfig config() {
+            SimConfig sizes = StoreScenario.STORE_CALM.config(random);
+            return sizes.resized(3, 2)
+                    .withTiming(
+                            new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(400)));
+        }
+
+        private void addClient() {
+            SimClient client =
+                    new SimClient(ports, "c" + (clients.size() + 1), isCalm ? 15_000 : 5_000);
+            clients.add(client);
+            lists.watch(client);
+            if (isCalm) {
+                locks.keep(client);
+            }
+        }
+
+        private SimClient anyClient() {
+            return random.pick(clients.stream().filter(one -> !one.isDead()).toList());
+        }
+
+        private void restartNodes() {
+            for (NodeId node : program.nodes()) {
+                cluster.simulation().crash(node);
+                cluster.simulation().run(Duration.ofMillis(random.nextLong(5_000)));
+                cluster.simulation().restart(node);
+                program.awaitNodes();
+            }
+        }
+
+        private void disturb() {
+            SimClient client = anyClient();
+            Duration time = Duration.ofMillis(random.nextLong(random.pick(List.of(500L, 7_000L))));
+            List<SimSocket> sockets = client.sockets();
+            switch (random.nextInt(12)) {
+                case 0 -> client.pause(time);
+                case 1 -> client.setWallClock();
+                case 2 -> {
+                    client.crash();
+                    addClient();
+                }
+                case 3 -> client.cutOff(time, /* ofRequests= */ random.nextBoolean());
+                default -> {
+                    if (!sockets.isEmpty()) {
+                        disturb(random.pick(sockets), time);
+                    }
+                }
+            }
+        }
+
+        private void disturb(SimSocket socket, Duration time) {
+            socket.stall(/* ofRequests= */ random.nextBoolean(), time);
+            if (random.nextBoolean()) {
+                cluster.after(random.nextLong(time.toNanos() + 1), socket::breakAtClient);
+            }
+        }
+
+        private void check() {
+            program.settle();
+            locks.hurry();
+            locks.awaitTurns();
+            cluster.await(
+                    "the end of released claims",
+                    ClusterRest.LIMIT,
+                    () -> locks.leftBehind(isCalm ? clients.size() : 0));
+            lists.check(anyClient(), ports);
+            locks.isCalm = false;
+            clients.forEach(client -> {
+                if (isCalm || random.nextBoolean()) {
+                    client.stop();
+                } else {
+                    client.crash();
+                }
+            });
+            cluster.await(
+                    "the end of all sessions and connections", ClusterRest.LIMIT, this::remains);
+        }
+
+        private String remains() {
+            String claims = locks.leftBehind(0);
+            return claims.isEmpty() && ports.connections() > 0
+                    ? ports.connections() + " connections"
+                    : claims;
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.quorate.spring;
+
+import dev.quorate.client.CallRejectedException;
+import dev.quorate.client.ClientStats;
+import dev.quorate.client.MessageCodec;
+import dev.quorate.client.QuorateClient;
+import dev.quorate.message.UnknownOutcomeException;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/// Creates a [QuorateClient] if `quorate.client.addresses` is set. It connects at its first call,
+/// and is closed after the beans that use it.
+@AutoConfiguration
+@Conditional(QuorateClientAutoConfiguration.HasAddresses.class)
+@EnableConfigurationProperties(QuorateClientProperties.class)
+public class QuorateClientAutoConfiguration {
+    /// Unlike a condition on the property, it also finds a list in YAML.
+    static final class HasAddresses implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return Binder.get(context.getEnvironment())
+                    .bind("quorate.client.addresses", String[].class)
+                    .isBound();
+        }
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    QuorateClient quorateClient(
+            QuorateClientProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<MessageCodec> codec) {
+        QuorateClient.Builder builder =
+                QuorateClient.builder(properties.addresses().toArray(String[]::new));
+        Optional.ofNullable(properties.password())
+                .ifPresent(password -> builder.user(properties.user(), password));
+        Optional.ofNullable(properties.sslBundle())
+                .ifPresent(name ->
+                        builder.tls(bundles.getObject().getBundle(name).createSslContext()));
+        Optional.ofNullable(properties.deadline()).ifPresent(builder::deadline);
+        Optional.ofNullable(properties.session()).ifPresent(builder::session);
+        codec.ifAvailable(builder::codec);
+        return builder.build();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static class ClientHealth {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateClientHealthIndicator")
+        HealthIndicator quorateClientHealthIndicator(QuorateClient client) {
+            return () -> {
+                try {
+                    return Health.up()
+                            .withDetail("cluster", client.ping(Duration.ofSeconds(2)))
+                            .build();
+                } catch (CallRejectedException | UnknownOutcomeException failure) {
+                    return Health.down(failure).build();
+                }
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class ClientMeters {
+        @Bean
+        MeterBinder quorateClientMetrics(QuorateClient client) {
+            return registry -> {
+                Map<String, ToDoubleFunction<ClientStats>> outcomes =
+                        Map.of(
+                                "replied",
+                                ClientStats::replied,
+                                "rejected",
+                                ClientStats::rejected,
+                                "unknown",
+                                ClientStats::unknown);
+                outcomes.forEach((outcome, count) ->
+                        FunctionCounter.builder(
+                                        "quorate.client.calls",
+                                        client,
+                                        one -> count.applyAsDouble(one.stats()))
+                                .tag("outcome", outcome)
+                                .register(registry));
+                FunctionCounter.builder(
+                                "quorate.client.retries",
+                                client,
+                                one -> (double) one.stats().retries())
+                        .register(registry);
+                FunctionCounter.builder(
+                                "quorate.client.claims.lost",
+                                client,
+                                one -> (double) one.stats().lostClaims())
+                        .register(registry);
+                Gauge.builder(
+                                "quorate.client.connections",
+                                client,
+                                one -> one.stats().connections())
+                        .register(registry);
+            };
+        }
+    }
+}

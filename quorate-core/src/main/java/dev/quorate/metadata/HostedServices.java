@@ -30,6 +30,11 @@ public record HostedServices(MetadataView view) {
                 .toList();
     }
 
+    /// Whether some node has announced a service or an entity type.
+    public boolean hasAny() {
+        return members().map(this::listOf).anyMatch(hosted -> hosted != null && !hosted.isEmpty());
+    }
+
     private Stream<NodeInfo> members() {
         return view.topology().nodes().stream()
                 .filter(node -> node.state() != NodeState.DECOMMISSIONED);

@@ -5,6 +5,7 @@ import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -86,6 +87,12 @@ final class RecoveryPlanner {
                 throw RecoveryRefused.needsMachines(
                         "vShards have moved or were restored, and the logs have commands that this"
                                 + " program cannot apply");
+            }
+            if (data.isForeign() && new HostedServices(view).hasAny()) {
+                // without a replay, the locks of open transactions would not be repaired (rule K8)
+                throw RecoveryRefused.needsMachines(
+                        "the logs have messages of entities or services whose handlers this program"
+                            + " lacks");
             }
             long lostIndexes = Math.max(0, data.lastEpoch() - view.index());
             RecoveryPlan plan =

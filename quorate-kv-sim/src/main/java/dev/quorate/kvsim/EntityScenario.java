@@ -145,7 +145,11 @@ public enum EntityScenario implements CountingScenario {
                         sizes.shell(),
                         sizes.load()),
                 1);
-        program.load(client -> clients.next(program, client, /* usesKeys= */ true));
+        if (program.random.nextBoolean()) {
+            program.load(client -> clients.next(program, client, /* usesKeys= */ true));
+        } else {
+            program.loadWithoutMoves(client -> clients.next(program, client, /* usesKeys= */ true));
+        }
         cluster.storm(0.4);
         program.settle();
         Disaster disaster = new Disaster(program);

@@ -1,12 +1,15 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.recovery.LogExtension;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.recovery.Survivors;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Passes the report of a recovery to the histories of entities, and checks that a recovery without
@@ -18,11 +21,16 @@ record RecoveredEntities(SimEntities program, EntityClients clients) implements 
         clients.isReplaying = true;
         RecoveryDecision decision = Disaster.decide(survivors);
         clients.isReplaying = false;
+        List<UnknownCommand> unknown = new ArrayList<>();
         try {
             RecoveryDecision blind =
                     Disaster.decide(
                             new RecoveredService.WithoutClasses(
-                                    survivors, RecoveredEntities::store));
+                                    survivors, group -> store(group, unknown)));
+            if (!unknown.isEmpty()) {
+                throw program.cluster.unsafe(
+                        "the recovery continues without a replay", unknown.getFirst());
+            }
             if (!repairs(blind).equals(repairs(decision))) {
                 throw program.cluster.unsafe(
                         "without the classes of the entities the recovery writes %s instead of %s"
@@ -48,12 +56,24 @@ record RecoveredEntities(SimEntities program, EntityClients clients) implements 
     }
 
     /// What `quorate recover` opens rows with, unless it is given machines.
-    private static StateMachine store(GroupId group) {
+    ///
+    /// @param unknown receives the commands that it cannot apply
+    private static StateMachine store(GroupId group, List<UnknownCommand> unknown) {
         return new StoreMachine(
                 group,
                 new StoreMachine.Sizes(12_000, 100),
                 StoreMachine.Observer.NONE,
-                new SimEngine());
+                new SimEngine()) {
+            @Override
+            public List<Bytes> apply(List<StateMachine.Command> commands) {
+                try {
+                    return super.apply(commands);
+                } catch (UnknownCommand foreign) {
+                    unknown.add(foreign);
+                    throw foreign;
+                }
+            }
+        };
     }
 
     /// The replicas are equal. Their content is checked later, through the replies of clients.

@@ -13,6 +13,9 @@ public final class ClusterSettings {
     /// Number of data groups that the cluster was founded with. Written once.
     public static final String GROUPS = "cluster.groups";
 
+    /// The cluster version at the founding; absent if that was before version 5. Free text.
+    public static final String FIRST_VERSION = "cluster.first-version";
+
     /// Number of replicas of each data group.
     public static final String REPLICATION_FACTOR = "cluster.replication-factor";
 

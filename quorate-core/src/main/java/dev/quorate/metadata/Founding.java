@@ -2,6 +2,7 @@ package dev.quorate.metadata;
 
 import dev.quorate.metadata.rules.TopologyRules;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -66,6 +67,18 @@ public final class Founding {
             entries.add(
                     new RoutingChange.ReassignVShard(new VShardId(v), new GroupId(g), leader, 0));
         }
+        return new MetadataEntry.Batch(entries);
+    }
+
+    /// A founding batch that also sets [ClusterSettings#FIRST_VERSION], if its version has that.
+    public static MetadataEntry.Batch withFirstVersion(
+            MetadataEntry.Batch batch, List<NodeInfo> nodes) {
+        int version = newestVersion(nodes);
+        if (!ClusterFeature.CLIENT_COMMANDS.isIn(version)) {
+            return batch;
+        }
+        List<MetadataEntry> entries = new ArrayList<>(batch.entries());
+        entries.add(setting(ClusterSettings.FIRST_VERSION, Integer.toString(version)));
         return new MetadataEntry.Batch(entries);
     }
 

@@ -86,6 +86,8 @@ public enum ClusterFeature {
     LEADER_PREFERENCE(ClusterVersion.V5),
     /// Nodes that store and accept the staged keys of their peers.
     KEY_ROTATION(ClusterVersion.V5),
+    /// The commands `Q.*` of clients that are not nodes.
+    CLIENT_COMMANDS(ClusterVersion.V5),
     /// Messages and rows of entities.
     ENTITIES(ClusterVersion.V5);
 

@@ -195,14 +195,16 @@ public final class Founders {
 
     private static MetadataEntry founding(
             ClusterId cluster, List<NodeInfo> nodes, Plan plan, @Nullable ClusterCa authority) {
-        return authority == null
-                ? Founding.batch(cluster, nodes, plan.groups(), plan.replicationFactor())
-                : Founding.batch(
-                        cluster,
-                        nodes,
-                        plan.groups(),
-                        plan.replicationFactor(),
-                        CaCertificate.of(ClusterCa.der(authority.root())));
+        MetadataEntry.Batch batch =
+                authority == null
+                        ? Founding.batch(cluster, nodes, plan.groups(), plan.replicationFactor())
+                        : Founding.batch(
+                                cluster,
+                                nodes,
+                                plan.groups(),
+                                plan.replicationFactor(),
+                                CaCertificate.of(ClusterCa.der(authority.root())));
+        return Founding.withFirstVersion(batch, nodes);
     }
 
     private static void requireBlank(List<Founder> founders) {

@@ -76,7 +76,8 @@ public final class AclLog {
     /// Adds a refusal.
     ///
     /// @param user the name that the client has, or wants to have
-    synchronized void add(RefusedException.Denial denial, String user, ClientSession client) {
+    public synchronized void add(
+            RefusedException.Denial denial, String user, ClientSession client) {
         String context =
                 client.transaction().isOpen() || client.command().equals("exec")
                         ? "multi"

@@ -17,6 +17,7 @@ public final class ClientRegistry {
     private final ClientMemory memory;
     private final ClientMemory largeMemory;
     private final ClientMemory retryMemory;
+    private final ClientMemory waitMemory;
     private final TransactionMemory transactionMemory;
     private final LiveCounters counters;
     private final CommandStats commandStats = new CommandStats();
@@ -42,6 +43,7 @@ public final class ClientRegistry {
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
         this.retryMemory = new ClientMemory(options.clientBytesMax() / 4);
+        this.waitMemory = new ClientMemory(options.clientBytesMax() / 2);
         this.largeMemory = new ClientMemory(options.clientBytesMax() / 4 * 3);
         this.transactionMemory = new TransactionMemory(options.clientBytesMax() / 2);
         this.counters = new LiveCounters(() -> memory.usedBytes() + transactionMemory.usedBytes());
@@ -76,6 +78,12 @@ public final class ClientRegistry {
     /// The memory for small commands that run again because their reply was larger than expected.
     public ClientMemory retryMemory() {
         return retryMemory;
+    }
+
+    /// The part of [#memory] that waits of commands `Q.*` may hold. The rest stays free for the
+    /// commands that end them.
+    public ClientMemory waitMemory() {
+        return waitMemory;
     }
 
     /// The memory for queued commands and watched keys.
@@ -115,6 +123,7 @@ public final class ClientRegistry {
                             .thenAccept(isCurrent -> {
                                 if (!isCurrent && !users.isRecent()) {
                                     disconnectSubscribers();
+                                    connected.keySet().forEach(ClientSession::checkWaits);
                                     connected
                                             .keySet()
                                             .forEach(session ->

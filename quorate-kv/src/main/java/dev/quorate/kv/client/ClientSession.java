@@ -42,6 +42,7 @@ public final class ClientSession {
     private @Nullable Permit permit;
 
     private volatile @Nullable Permit blockedPermit;
+    private volatile Runnable checkWaits = () -> {};
     private boolean readOnly;
     private boolean repliesOff;
     private boolean skipsNext;
@@ -161,12 +162,24 @@ public final class ClientSession {
 
     /// Ends a command that waits for data if it has lost a right. May be called by any thread.
     void unblockIfRevoked() {
+        checkWaits();
         Predicate<Reply> ending = blocked;
         Permit needed = blockedPermit;
         Reply refusal = needed == null ? null : needed.refusal();
         if (ending != null && refusal != null) {
             var _ = ending.test(refusal);
         }
+    }
+
+    /// Sets what [#checkWaits] runs.
+    public void onChangedRights(Runnable check) {
+        checkWaits = check;
+    }
+
+    /// Ends the waits of commands `Q.*` whose rights are lost or unconfirmed. May be called by any
+    /// thread.
+    void checkWaits() {
+        checkWaits.run();
     }
 
     /// Whether a command waits for data. May be called by any thread.

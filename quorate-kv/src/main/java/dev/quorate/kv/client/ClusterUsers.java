@@ -1,5 +1,6 @@
 package dev.quorate.kv.client;
 
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.coordination.SharedSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -67,6 +68,11 @@ final class ClusterUsers implements UserStore {
     @Override
     public boolean isRecent() {
         return confirmations.isRecent();
+    }
+
+    @Override
+    public boolean predatesClientCommands() {
+        return settings.get(ClusterSettings.FIRST_VERSION).isEmpty();
     }
 
     @Override

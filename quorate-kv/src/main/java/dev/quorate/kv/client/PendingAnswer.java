@@ -39,6 +39,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     private @Nullable Reply reply;
     private final List<CompletableFuture<Reply>> underWay = new ArrayList<>(1);
     private boolean cancellable;
+    private boolean isWait;
     private @Nullable LargeReservation large;
     private @Nullable Runnable whenFirst;
 
@@ -79,6 +80,16 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     /// Whether the client does not want the answer.
     public boolean isSilent() {
         return silent;
+    }
+
+    /// Whether the client has asked for a wait, so that its duration is not slow.
+    public boolean isWait() {
+        return isWait;
+    }
+
+    /// Makes [#isWait] true.
+    public void waits() {
+        isWait = true;
     }
 
     /// See [Permit#refusal].
@@ -190,10 +201,21 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
 
     /// Makes it a large request, which releases this memory when its answer is sent.
     public void large(LargeReservation reservation) {
+        releaseLarge();
+        large = reservation;
+    }
+
+    /// Releases the memory for a large request or reply.
+    public void releaseLarge() {
         if (large != null) {
             large.release();
         }
-        large = reservation;
+        large = null;
+    }
+
+    /// Forgets the futures that have completed, and with them their replies.
+    public void forgetAttempts() {
+        underWay.removeIf(CompletableFuture::isDone);
     }
 
     /// Runs an action once all earlier answers are sent.

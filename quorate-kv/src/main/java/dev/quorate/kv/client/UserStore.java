@@ -66,6 +66,12 @@ public interface UserStore {
         return "";
     }
 
+    /// Whether the cluster is older than the commands `Q.*`. Its user `default` is then an existing
+    /// user, who does not get them without a rule (rule C5).
+    default boolean predatesClientCommands() {
+        return false;
+    }
+
     /// What happens while group 0 cannot confirm the users.
     enum Unconfirmed {
         /// Clients are refused.

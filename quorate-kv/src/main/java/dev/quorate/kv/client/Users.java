@@ -37,7 +37,7 @@ public final class Users {
     private static final int ATTEMPTS_MAX = 1_000;
 
     private final UserStore store;
-    private final AccessRules unstoredDefault;
+    private final Bytes password;
 
     /// Held during a change, which replaces all rules of a user. Changes of other nodes are noticed
     /// by the store; waiting saves the changes of this node from being repeated.
@@ -46,16 +46,14 @@ public final class Users {
     private final AclLog log = new AclLog(InstantSource.system());
     private volatile Map<String, AccessRules> users = Map.of();
     private volatile Map<String, String> stored = Map.of();
+    private volatile AccessRules unstoredDefault = AccessRules.NOTHING;
     private volatile String restored = "";
     private final AtomicLong revision = new AtomicLong();
 
     /// @param password of the user `default` while that is not stored; empty for none
     /// @param changed called after each change
     Users(UserStore store, Bytes password, Runnable changed) {
-        unstoredDefault =
-                password.isEmpty()
-                        ? AccessRules.EVERYTHING
-                        : AccessRules.EVERYTHING.withPassword(password);
+        this.password = password;
         this.store = store;
         store.listen(() -> {
             load();
@@ -67,7 +65,10 @@ public final class Users {
     private synchronized void load() {
         String restore = store.restored(); // first: it changes after the users
         Map<String, String> texts = store.users();
-        if (users.isEmpty() || !texts.equals(stored)) {
+        AccessRules open =
+                store.predatesClientCommands() ? AccessRules.EVERYTHING : AccessRules.WITH_QUORATE;
+        if (!texts.equals(stored) || !open.root().equals(unstoredDefault.root())) {
+            unstoredDefault = password.isEmpty() ? open : open.withPassword(password);
             Map<String, AccessRules> loaded = new TreeMap<>();
             loaded.put(DEFAULT, unstoredDefault);
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
@@ -126,7 +127,7 @@ public final class Users {
     }
 
     /// The reply to a request for which [#confirm] has failed.
-    public Reply unconfirmed() {
+    public Reply.AnyError unconfirmed() {
         String quorum = store.lostQuorum();
         return new Reply.Failure(
                 "CLUSTERDOWN this node cannot confirm users and passwords, because group 0 does not"

@@ -7,13 +7,16 @@ import dev.quorate.kv.client.CommandTracer;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
+import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
+import dev.quorate.kv.remote.RemoteCommands;
 import dev.quorate.kv.request.AccessRules;
 import dev.quorate.kv.request.CommandDefinition;
 import dev.quorate.kv.request.CommandFlag;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.request.RefusedException;
@@ -62,6 +65,7 @@ public final class CommandDispatcher {
     private final KeyspaceCommands keyspace;
     private final KeyStatistics statistics;
     private final KeyTransfer keyTransfer;
+    private final RemoteCommands remote;
     private final WaitingLines waitingLines = new WaitingLines();
     private volatile Topology topology;
 
@@ -113,6 +117,7 @@ public final class CommandDispatcher {
                                 role,
                                 clients.pubSub().nodes()::receivers),
                         this::valueBytesMax);
+        this.remote = new RemoteCommands(cluster, clients.users(), role, this::topology);
         this.topology = topologyOf(cluster.view(), Map.of());
     }
 
@@ -144,7 +149,7 @@ public final class CommandDispatcher {
         boolean isSlow = clients.slowLog().isSlow(nanos);
         CommandTracer tracer = options.tracer();
         boolean isTraced = tracer != null && tracer.isSampled();
-        if (!isSlow && !isTraced) {
+        if ((!isSlow && !isTraced) || command.isWait()) {
             return;
         }
         CommandSpec spec = table.find(command.request().getFirst());
@@ -237,6 +242,10 @@ public final class CommandDispatcher {
         }
     }
 
+    RemoteCommands remote() {
+        return remote;
+    }
+
     AclCommands acl() {
         return aclCommands;
     }
@@ -265,6 +274,9 @@ public final class CommandDispatcher {
             CommandDefinition<CommandPlanner> command = table.check(request);
             CommandSpec spec = command.spec();
             session.began(spec.name(), System.nanoTime());
+            if (spec.group() == CommandGroup.QUORATE && !session.user().equals(Users.NONE)) {
+                remote.requireVersion();
+            }
             clients.users().check(session, spec, request);
             if (route.hasLargeRequests()) {
                 RequestSize.of(request).requireMemory();

@@ -1,6 +1,8 @@
 package dev.quorate.kv.handler;
 
+import dev.quorate.kv.remote.RemoteCommands;
 import dev.quorate.kv.request.CommandDefinition;
+import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.state.DataRequests;
@@ -32,6 +34,15 @@ public final class CommandTable {
         ReplicationCommands.COMMANDS.forEach(this::add);
         SentinelCommands.COMMANDS.forEach(this::add);
         ServerCommands.COMMANDS.forEach(this::add);
+        for (var command : RemoteCommands.COMMANDS) {
+            add(
+                    new CommandDefinition<>(
+                            command.spec(),
+                            call ->
+                                    call.server()
+                                            .remote()
+                                            .plan(command, call.session(), call.request())));
+        }
     }
 
     /// All commands, those with keys first.
@@ -57,7 +68,9 @@ public final class CommandTable {
         }
         CommandSpec spec = command.spec();
         if (!spec.fits(request.size())) {
-            throw RefusedException.arity(spec.name());
+            throw spec.group() == CommandGroup.QUORATE
+                    ? RemoteCommands.arity(spec, request.size())
+                    : RefusedException.arity(spec.name());
         }
         return command;
     }

@@ -4,6 +4,7 @@ import dev.quorate.kv.request.RefusedException.Reason;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -30,9 +31,12 @@ public record AccessRules(
     public static final AccessRules NOTHING =
             new AccessRules(false, false, List.of(), AccessSelector.NOTHING, List.of());
 
-    /// The user `default`, until it is changed.
+    /// The user `default` of a cluster that was founded before version 5, until it is changed.
     public static final AccessRules EVERYTHING =
             new AccessRules(true, true, List.of(), AccessSelector.EVERYTHING, List.of());
+
+    /// The same in later clusters: it may also use the commands `Q.*`.
+    public static final AccessRules WITH_QUORATE = EVERYTHING.withRoot(AccessSelector.WITH_QUORATE);
 
     private static final int HASH_DIGITS = 64;
 
@@ -136,10 +140,16 @@ public record AccessRules(
 
     /// The rules for scripts, without passwords; empty if everything is allowed.
     public String permissions() {
+        if (root.equals(AccessSelector.WITH_QUORATE)) {
+            return "";
+        }
+        AccessSelector first = root.forScripts();
+        List<AccessSelector> more = selectors.stream().map(AccessSelector::forScripts).toList();
         boolean isAll =
-                root.equals(AccessSelector.EVERYTHING)
-                        || selectors.contains(AccessSelector.EVERYTHING);
-        return isAll ? "" : RuleText.escape(withPasswords(true, List.of()).text());
+                first.equals(AccessSelector.EVERYTHING) || more.contains(AccessSelector.EVERYTHING);
+        return isAll
+                ? ""
+                : RuleText.escape(new AccessRules(isEnabled, true, List.of(), first, more).text());
     }
 
     /// Adds a rule.
@@ -314,6 +324,23 @@ public record AccessRules(
         if (refusal != null) {
             throw refusal;
         }
+    }
+
+    /// Whether one selector allows a command `Q.*`, and to write a name such as `lock:report`.
+    public boolean mayWrite(CommandSpec spec, List<Bytes> request, String name) {
+        return Stream.concat(Stream.of(root), selectors.stream())
+                .anyMatch(one -> one.mayWrite(spec, request, Bytes.utf8(name)));
+    }
+
+    /// The refusal of a name such as `lock:report`.
+    ///
+    /// @param access `read` or `write`
+    public static RefusedException denied(String name, String access) {
+        return RefusedException.denied(
+                Reason.KEY,
+                name,
+                "NOPERM this user has no permissions to %s the key '%s'"
+                        .formatted(access, PrintableText.line(name)));
     }
 
     /// Of two refusals the one with the later reason: the command is checked first, then its keys

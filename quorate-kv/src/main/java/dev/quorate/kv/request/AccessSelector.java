@@ -3,10 +3,12 @@ package dev.quorate.kv.request;
 import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.request.RefusedException.Reason;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Commands together with the keys and channels that they may use: the selectors of Redis. Every
@@ -22,9 +24,15 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     /// Allows nothing.
     static final AccessSelector NOTHING = new AccessSelector(List.of(), List.of(), List.of());
 
-    /// Allows everything.
+    /// Allows all commands of Redis.
     static final AccessSelector EVERYTHING =
             new AccessSelector(List.of("~*"), List.of("&*"), List.of("+@all"));
+
+    /// The rule for the commands `Q.*`, which `+@all` does not include (rule C5).
+    private static final String QUORATE = "+@quorate";
+
+    /// Allows everything, and the commands `Q.*`.
+    static final AccessSelector WITH_QUORATE = EVERYTHING.withCommands(List.of("+@all", QUORATE));
 
     public AccessSelector {
         keys = List.copyOf(keys);
@@ -59,7 +67,12 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
             case "resetkeys" -> withKeys(List.of());
             case "allchannels" -> withChannels(EVERYTHING.channels);
             case "resetchannels" -> withChannels(List.of());
-            case "allcommands", "+@all" -> withCommands(EVERYTHING.commands);
+            case "allcommands", "+@all" ->
+                    withCommands(
+                            Stream.concat(
+                                            EVERYTHING.commands.stream(),
+                                            commands.stream().filter(AccessSelector::isOnQuorate))
+                                    .toList());
             case "nocommands", "-@all" -> withCommands(List.of());
             default ->
                     switch (rule.isEmpty() ? ' ' : rule.charAt(0)) {
@@ -71,6 +84,15 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
                         default -> throw AccessRules.syntax(rule);
                     };
         };
+    }
+
+    private static boolean isOnQuorate(String rule) {
+        return rule.substring(1).equals("@quorate") || rule.startsWith("q.", 1);
+    }
+
+    /// A copy without the rules on the commands `Q.*`, which no script can use.
+    AccessSelector forScripts() {
+        return withCommands(commands.stream().filter(rule -> !isOnQuorate(rule)).toList());
     }
 
     /// Why a further pattern would have no effect; empty if it has one, or the rule is no pattern.
@@ -123,6 +145,9 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     ///
     /// @param request with a valid number of arguments
     @Nullable RefusedException refusal(CommandSpec spec, List<Bytes> request, int version) {
+        if (spec.group() == CommandGroup.QUORATE) {
+            return guardedRefusal(spec, request);
+        }
         if (!mayRun(spec, request, version)) {
             return RefusedException.denied(
                     Reason.COMMAND,
@@ -132,6 +157,28 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         return spec.group() == CommandGroup.PUBSUB
                 ? channelRefusal(spec, request)
                 : keyRefusal(spec, request, version);
+    }
+
+    private @Nullable RefusedException guardedRefusal(CommandSpec spec, List<Bytes> request) {
+        if (!mayRun(spec, request, ClusterVersion.LATEST)) {
+            return RefusedException.denied(
+                    Reason.COMMAND,
+                    spec.name(),
+                    "NOPERM this user has no permissions to run the '%s' command: it needs %s, which +@all does not include"
+                            .formatted(spec.name(), QUORATE));
+        }
+        for (GuardedName guarded : GuardedName.of(spec, request)) {
+            if (!matches(keys, guarded.isWritten() ? "%W~" : "%R~", guarded.name())) {
+                return AccessRules.denied(
+                        guarded.name().toUtf8(), guarded.isWritten() ? "write" : "read");
+            }
+        }
+        return null;
+    }
+
+    /// See [AccessRules#mayWrite].
+    boolean mayWrite(CommandSpec spec, List<Bytes> request, Bytes name) {
+        return mayRun(spec, request, ClusterVersion.LATEST) && matches(keys, "%W~", name);
     }
 
     private @Nullable RefusedException keyRefusal(
@@ -175,7 +222,9 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
     }
 
     private boolean mayRun(CommandSpec spec, List<Bytes> request, int version) {
-        if (commands.equals(EVERYTHING.commands)) {
+        boolean isInAll = spec.group() != CommandGroup.QUORATE;
+        if (commands.equals(WITH_QUORATE.commands)
+                || (isInAll && commands.equals(EVERYTHING.commands))) {
             return true;
         }
         String subcommand = request.size() > 1 ? CommandSpec.lower(request.get(1)) : "";
@@ -185,7 +234,8 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
             String name = rule.substring(1);
             boolean concerns =
                     name.startsWith("@")
-                            ? name.equals("@all") || includes(categories, name.substring(1))
+                            ? (isInAll && name.equals("@all"))
+                                    || includes(categories, name.substring(1))
                             : name.equals(spec.name())
                                     || name.equals(spec.name() + "|" + subcommand);
             allowed = concerns ? rule.startsWith("+") : allowed;

@@ -29,6 +29,8 @@ public enum AclCategory {
     CONNECTION,
     TRANSACTION,
     SCRIPTING,
+    /// The commands `Q.*`. They are in no other category, and not in `@all`.
+    QUORATE,
     /// Not in Redis, but stored rules may name it.
     SERVER,
     /// Not in Redis, but stored rules may name it.

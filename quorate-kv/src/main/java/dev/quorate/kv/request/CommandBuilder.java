@@ -241,6 +241,10 @@ public final class CommandBuilder<H> {
 
     private Set<AclCategory> categories(List<AclCategory> more) {
         Set<AclCategory> all = EnumSet.of(group.category());
+        if (group == CommandGroup.QUORATE) {
+            // stored rules such as +@read or +@slow must not allow them (rule C5)
+            return Collections.unmodifiableSet(all);
+        }
         all.add(flags.contains(CommandFlag.FAST) ? AclCategory.FAST : AclCategory.SLOW);
         for (CommandFlag flag : flags) {
             switch (flag) {

@@ -11,6 +11,7 @@ public enum CommandGroup {
     HYPERLOGLOG(AclCategory.HYPERLOGLOG),
     LIST(AclCategory.LIST),
     PUBSUB(AclCategory.PUBSUB),
+    QUORATE(AclCategory.QUORATE),
     SCRIPTING(AclCategory.SCRIPTING),
     SERVER(AclCategory.SERVER),
     SET(AclCategory.SET),

@@ -90,9 +90,10 @@ public final class RequestParser {
     private RequestTooLarge skip(int limit, String unit) {
         isSkipping = true;
         skippedName = arguments.isEmpty() ? null : arguments.getFirst();
+        List<Bytes> start = List.copyOf(arguments.subList(0, Math.min(2, arguments.size())));
         arguments = new ArrayList<>();
         requestBytes = 0;
-        return new RequestTooLarge(limit, unit);
+        return new RequestTooLarge(limit, unit, start);
     }
 
     /// Returns, once, the command name of a request that was skipped to its end; otherwise nothing.

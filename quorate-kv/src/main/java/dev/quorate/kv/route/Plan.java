@@ -4,6 +4,7 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.remote.RemoteCommand;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.SlotRequest;
@@ -28,6 +29,14 @@ public sealed interface Plan {
     /// @param isRead whether to cancel it if the client disconnects
     record Exclusive(Supplier<CompletableFuture<Reply>> action, long answerBytes, boolean isRead)
             implements Plan {}
+
+    /// A command `Q.*`.
+    record Remote(RemoteCommand command) implements Plan {}
+
+    /// A request of `Q.TAG`, which runs beside the others, and is answered by a push.
+    ///
+    /// @param plan a [Remote] or an [Answer]
+    record Tagged(long tag, Plan plan) implements Plan {}
 
     /// A command that is sent as a whole.
     sealed interface OnShard extends Plan permits Write, Read, Across {
@@ -102,6 +111,8 @@ public sealed interface Plan {
         return switch (this) {
             case Answer(Reply reply) -> Reply.sizeBytes(reply);
             case FinalAnswer(Reply reply) -> Reply.sizeBytes(reply);
+            case Remote _ -> RemoteCommand.REPLY_BYTES;
+            case Tagged(_, Plan plan) -> plan.answerBytesMax(valueBytesMax);
             case Across across -> of(across.slot(), across.step()).answerBytesMax(valueBytesMax);
             case Exclusive(_, long answerBytes, _) -> answerBytes;
             case Write(_, KvWrite.Set set) ->

@@ -8,6 +8,9 @@ import dev.quorate.kv.client.LiveCounters;
 import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.remote.RemoteCommand;
+import dev.quorate.kv.remote.TaggedRequest;
+import dev.quorate.kv.resp.Protocol;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.ReplyWriter;
 import dev.quorate.kv.route.Plan;
@@ -25,9 +28,11 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -73,6 +78,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<PendingAnswer> pending = new ArrayDeque<>();
     private final ShardCommands commands;
     private final Completions completions = new Completions();
+    private final RemoteRequests remote;
+
+    /// The requests of `Q.TAG` that run, which are not `pending`.
+    private final Set<PendingAnswer> tagged = new LinkedHashSet<>();
+
+    /// Those that have their reply.
+    private final ArrayDeque<Push> pushes = new ArrayDeque<>();
+
     private long pendingBytes;
 
     /// The memory that was reserved for `pending` at first.
@@ -81,7 +94,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Estimated size of the next answer: the largest recent one, with a slow decay.
     private long guessBytes;
 
-    private Plan.@Nullable Exclusive exclusive;
+    private @Nullable Plan exclusive;
     private boolean exclusiveRuns;
 
     /// The last answer before the connection is closed; no more requests are read.
@@ -100,12 +113,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable RequestIntake intake;
     private @Nullable StallWatch stallWatch;
 
+    private record Push(long tag, PendingAnswer request) {}
+
     Connection(CommandDispatcher dispatcher, ClientSession session) {
         this.dispatcher = dispatcher;
         this.scheduler = dispatcher.route().scheduler();
         this.liveCounters = dispatcher.liveCounters();
         this.session = session;
         this.commands = new ShardCommands(dispatcher, completions::add, this::newReservation);
+        this.remote =
+                new RemoteRequests(dispatcher.clients(), completions::add, this::newReservation);
         this.memory = dispatcher.memory();
         this.messages = new MessageWriter(session, memory);
         this.guessBytes = dispatcher.options().smallValueBytesMax();
@@ -118,6 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 new RequestIntake(
                         dispatcher, session, ctx.executor(), () -> advance(ctx), pending::isEmpty);
         stallWatch = new StallWatch(ctx.channel(), dispatcher, intake);
+        session.onChangedRights(() -> completions.add(remote::checkWaits));
         session.subscriber().onMessage(() -> completions.add(() -> {}));
     }
 
@@ -205,7 +223,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        boolean isIdle = pending.isEmpty() && session.subscriber().subscriptions() == 0;
+        boolean isIdle =
+                pending.isEmpty() && tagged.isEmpty() && session.subscriber().subscriptions() == 0;
         if (event instanceof IdleStateEvent && (isIdle || !ctx.channel().isWritable())) {
             ctx.close();
         } else if (event instanceof ChannelInputShutdownEvent) {
@@ -236,6 +255,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             progress = take();
             commands.start();
             startExclusive();
+            if (inputEnded) {
+                remote.endWaits();
+            }
             progress |= answer(ctx);
         }
         if (ended) {
@@ -246,7 +268,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         if (!inputEnded) {
             ctx.channel().config().setAutoRead(mayTake());
-        } else if (pending.isEmpty() ? mayTake() : INPUT_ENDED.equals(pending.getFirst().reply())) {
+        } else if (pending.isEmpty()
+                ? tagged.isEmpty() && pushes.isEmpty() && mayTake()
+                : INPUT_ENDED.equals(pending.getFirst().reply())) {
             end();
             ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         } else {
@@ -264,6 +288,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && intake != null
                 && !intake.isReserving()
                 && pending.size() < options.inFlightMax()
+                && pushes.size() < options.inFlightMax()
+                && remote.busyBytes() <= options.clientBytesMax() / SHARE_PART
                 && pendingBytes
                         < 2L * Math.min(options.requestBytesMax(), Limits.SMALL_REQUEST_BYTES_MAX)
                 && pending.size() < Math.max(1, WINDOW_BYTES / guessBytes)
@@ -311,6 +337,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (request.large() != null) {
             slot.large(request.large());
         }
+        if (request.plan() instanceof Plan.Tagged(long tag, Plan plan)) {
+            startTagged(tag, plan, slot);
+            return;
+        }
         pending.add(slot);
         pendingBytes += request.requestBytes();
         reservedBytes += slot.reservedBytes();
@@ -320,9 +350,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 slot.answer(reply);
                 last = slot;
             }
-            case Plan.Exclusive plan -> exclusive = plan;
+            case Plan.Exclusive _, Plan.Remote _ -> exclusive = request.plan();
+            case Plan.Tagged _ -> throw new IllegalStateException("a tagged request is not queued");
             case Plan.OnShard command -> commands.add(command, slot, session.isReadOnly());
             case Plan.Split split -> commands.add(split, slot, session.isReadOnly());
+        }
+    }
+
+    private void startTagged(long tag, Plan plan, PendingAnswer slot) {
+        Runnable answered =
+                () -> {
+                    tagged.remove(slot);
+                    pushes.add(new Push(tag, slot));
+                };
+        switch (plan) {
+            case Plan.Remote(RemoteCommand command) -> {
+                tagged.add(slot);
+                remote.start(command, slot, answered);
+            }
+            case Plan.Answer(Reply reply) -> {
+                slot.answer(reply);
+                answered.run();
+            }
+            default -> throw new IllegalStateException("only commands Q.* can be tagged");
         }
     }
 
@@ -335,7 +385,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Starts the request that must run alone, once all earlier ones are answered.
     private void startExclusive() {
-        Plan.Exclusive plan = exclusive;
+        Plan plan = exclusive;
         PendingAnswer slot = pending.peek();
         if (plan == null || slot == null || pending.size() > 1) {
             return;
@@ -343,45 +393,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
         exclusive = null;
         exclusiveRuns = true;
         // nothing runs behind a blocking command that has ended the connection
-        commands.runAlone(plan, slot, () -> exclusiveRuns = INPUT_ENDED.equals(slot.reply()));
+        Runnable answered = () -> exclusiveRuns = INPUT_ENDED.equals(slot.reply());
+        if (plan instanceof Plan.Remote(RemoteCommand command)) {
+            remote.start(command, slot, answered);
+        } else {
+            commands.runAlone((Plan.Exclusive) plan, slot, answered);
+        }
     }
 
     /// Sends finished answers, in the order of their requests.
     private boolean answer(ChannelHandlerContext ctx) {
         boolean progress = false;
-        while (!ended && ready() && isWritable(ctx)) {
+        while (!ended && (ready() || !pushes.isEmpty()) && isWritable(ctx)) {
             progress = true;
             ByteBuf out = ctx.alloc().buffer();
             boolean isLast = false;
             long heldBytes = 0;
             List<LargeReservation> large = new ArrayList<>(0);
-            while (ready() && out.readableBytes() < WRITE_BYTES) {
-                PendingAnswer slot = pending.remove();
-                pendingBytes -= slot.requestBytes();
-                reservedBytes -= slot.reservedBytes();
-                Objects.requireNonNull(intake).replied(slot.replyBytes());
+            while (!isLast && (ready() || !pushes.isEmpty()) && out.readableBytes() < WRITE_BYTES) {
+                PendingAnswer slot = ready() ? writeAnswer(out) : writePush(out);
                 heldBytes += slot.heldBytes();
                 if (slot.large() != null) {
                     large.add(slot.large());
                 }
-                Reply reply = Objects.requireNonNull(slot.reply());
-                liveCounters.answered(reply);
-                if (!slot.command().isEmpty()) {
-                    dispatcher
-                            .clients()
-                            .commandStats()
-                            .answered(
-                                    slot.command(),
-                                    slot.ageNanos(),
-                                    reply instanceof Reply.AnyError);
-                    dispatcher.answered(slot, session, reply instanceof Reply.AnyError);
-                }
-                int start = out.readableBytes();
-                if (!slot.isSilent()) {
-                    ReplyWriter.write(reply, slot.protocol(), out);
-                }
-                guessBytes = Math.max(out.readableBytes() - start, guessBytes - guessBytes / 8);
-                isLast |= slot == last;
+                isLast = slot == last;
             }
             liveCounters.bytesOut.add(out.readableBytes());
             ChannelFuture written = isLast ? ctx.writeAndFlush(out) : ctx.write(out);
@@ -402,6 +437,42 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return progress;
     }
 
+    private PendingAnswer writeAnswer(ByteBuf out) {
+        PendingAnswer slot = pending.remove();
+        pendingBytes -= slot.requestBytes();
+        reservedBytes -= slot.reservedBytes();
+        Objects.requireNonNull(intake).replied(slot.replyBytes());
+        Reply reply = counted(slot);
+        int start = out.readableBytes();
+        if (!slot.isSilent()) {
+            ReplyWriter.write(reply, slot.protocol(), out);
+        }
+        guessBytes = Math.max(out.readableBytes() - start, guessBytes - guessBytes / 8);
+        return slot;
+    }
+
+    /// A client that has returned to RESP2 would take a push for an answer, and gets none.
+    private PendingAnswer writePush(ByteBuf out) {
+        Push push = pushes.remove();
+        Reply reply = counted(push.request());
+        if (!push.request().isSilent() && session.protocol() == Protocol.RESP3) {
+            ReplyWriter.writeMessage(TaggedRequest.push(push.tag(), reply), Protocol.RESP3, out);
+        }
+        return push.request();
+    }
+
+    /// Adds a request to the statistics, and returns its reply.
+    private Reply counted(PendingAnswer slot) {
+        Reply reply = Objects.requireNonNull(slot.reply());
+        liveCounters.answered(reply);
+        if (!slot.command().isEmpty()) {
+            boolean failed = reply instanceof Reply.AnyError;
+            dispatcher.clients().commandStats().answered(slot.command(), slot.ageNanos(), failed);
+            dispatcher.answered(slot, session, failed);
+        }
+        return reply;
+    }
+
     private boolean ready() {
         PendingAnswer slot = pending.peek();
         return slot != null && slot.reply() != null && !INPUT_ENDED.equals(slot.reply());
@@ -415,6 +486,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             drainChecks.cancel(false);
         }
         ended = true;
+        remote.end();
+        tagged.forEach(PendingAnswer::abandon);
+        tagged.clear();
+        pushes.forEach(push -> push.request().abandon());
+        pushes.clear();
         pending.forEach(PendingAnswer::abandon);
         pending.clear();
         if (intake != null && stallWatch != null) {

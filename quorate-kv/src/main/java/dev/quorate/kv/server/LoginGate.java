@@ -3,6 +3,7 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.remote.TaggedRequest;
 import dev.quorate.kv.route.Plan;
 import dev.quorate.types.Bytes;
 import java.util.List;
@@ -77,7 +78,12 @@ final class LoginGate {
         boolean isFinal =
                 session.transaction().isOpen()
                         || PRECONDITIONS.stream().anyMatch(command -> is(request, command));
-        Reply refusal = users.unconfirmed();
+        Reply.AnyError unconfirmed = users.unconfirmed();
+        Reply refusal =
+                TaggedRequest.isRemote(request)
+                        ? new Reply.Failure(
+                                unconfirmed.text().replaceFirst("CLUSTERDOWN", "TRYAGAIN"))
+                        : unconfirmed;
         return isFinal ? new Plan.FinalAnswer(refusal) : new Plan.Answer(refusal);
     }
 

@@ -5,8 +5,10 @@ import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.client.LargeReservation;
 import dev.quorate.kv.client.TransactionMemory;
+import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.kv.remote.TaggedRequest;
 import dev.quorate.kv.request.RequestSize;
 import dev.quorate.kv.resp.ProtocolException;
 import dev.quorate.kv.resp.RequestParser;
@@ -154,14 +156,19 @@ final class RequestIntake {
         } catch (RequestTooLarge refused) {
             releaseLarge();
             session.begin();
-            return new Planned(
-                    dispatcher.refusal(session, String.valueOf(refused.getMessage())),
-                    List.of(),
-                    0,
-                    0,
-                    ReplyLimit.NONE,
-                    null);
+            return new Planned(refusal(refused), List.of(), 0, 0, ReplyLimit.NONE, null);
         }
+    }
+
+    private Plan refusal(RequestTooLarge refused) {
+        String error = String.valueOf(refused.getMessage());
+        List<Bytes> start = refused.start();
+        if (start.isEmpty() || !TaggedRequest.isRemote(start)) {
+            return dispatcher.refusal(session, error);
+        }
+        Plan plan = dispatcher.refusal(session, error.replaceFirst("ERR", "INVALID TOO_LARGE"));
+        TaggedRequest tagged = TaggedRequest.of(session, start);
+        return tagged == null ? plan : new Plan.Tagged(tagged.tag(), plan);
     }
 
     private @Nullable Planned planNext() throws ProtocolException, RequestTooLarge {
@@ -187,10 +194,9 @@ final class RequestIntake {
         if (held != null) {
             return null;
         }
-        Plan plan =
-                verdict == LoginGate.Verdict.PASS
-                        ? dispatcher.plan(session, request)
-                        : gate.refusal(request);
+        TaggedRequest tagged = TaggedRequest.of(session, request);
+        Plan plan = tagged == null ? plan(request, verdict) : plan(tagged, verdict);
+        request = tagged == null ? request : tagged.command();
         nextSize = size.plus(session.transaction().takeExecuted());
         if (nextSize.isLarge()) {
             return new Planned(plan, request, size.bytes(), 0, ReplyLimit.NONE, largeReservation());
@@ -204,6 +210,21 @@ final class RequestIntake {
                 nextSize.bytes() + replyBytes,
                 ReplyLimit.of(replyBytes, neededBytes),
                 null);
+    }
+
+    private Plan plan(List<Bytes> request, LoginGate.Verdict verdict) {
+        return verdict == LoginGate.Verdict.PASS
+                ? dispatcher.plan(session, request)
+                : gate.refusal(request);
+    }
+
+    private Plan plan(TaggedRequest request, LoginGate.Verdict verdict) {
+        Reply refusal = request.refusal();
+        if (refusal != null) {
+            session.begin();
+            return new Plan.Tagged(request.tag(), new Plan.Answer(refusal));
+        }
+        return new Plan.Tagged(request.tag(), plan(request.command(), verdict));
     }
 
     /// Chooses the room for a reply of up to `neededBytes`, by the recent replies of the

@@ -153,13 +153,18 @@ public final class RemoteData {
                 .thenApply(read -> new Changes(read.position(), List.of()));
     }
 
+    /// An id for a write whose client has given none.
+    public WriteId newId(Duration limit) {
+        return new WriteId(
+                node.scheduler().randomId(),
+                node.scheduler().randomId(),
+                logMicros.getAsLong() + limit.plus(Session.GRACE).toNanos() / 1_000);
+    }
+
     /// The client's id, or else one for this attempt alone.
     private WriteId checked(@Nullable WriteId id, Duration limit) {
         if (id == null) {
-            return new WriteId(
-                    node.scheduler().randomId(),
-                    node.scheduler().randomId(),
-                    logMicros.getAsLong() + limit.plus(Session.GRACE).toNanos() / 1_000);
+            return newId(limit);
         }
         id.requireLife(logMicros.getAsLong());
         return id;

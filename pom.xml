@@ -436,6 +436,7 @@
                 <include>dev/quorate/entities/*.java</include>
                 <include>dev/quorate/entity/*.java</include>
                 <include>dev/quorate/kv/*.java</include>
+                <include>dev/quorate/lock/*.java</include>
                 <include>dev/quorate/message/*.java</include>
                 <include>dev/quorate/metadata/*.java</include>
                 <include>dev/quorate/node/*.java</include>

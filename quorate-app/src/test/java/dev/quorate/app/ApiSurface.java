@@ -21,6 +21,7 @@ final class ApiSurface {
                     "api",
                     "entity",
                     "entities",
+                    "lock",
                     "message",
                     "types",
                     "service",

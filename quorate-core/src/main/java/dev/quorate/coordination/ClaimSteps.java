@@ -1,5 +1,6 @@
 package dev.quorate.coordination;
 
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.types.Bytes;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -7,8 +8,6 @@ import java.util.function.Supplier;
 /// Gets a holding in the registry: a lock, a candidacy or an announcement. If the session ends
 /// meanwhile, the call queues again.
 final class ClaimSteps implements PendingCall.Steps {
-    private static final String LOCK = "lock";
-
     private final CoordinationContext context;
     private final RegistrySession session;
     private final PendingCall call;
@@ -44,7 +43,7 @@ final class ClaimSteps implements PendingCall.Steps {
                 call,
                 () ->
                         session.claim(
-                                LOCK,
+                                QueuedClaim.LOCK,
                                 lock.name(),
                                 Bytes.EMPTY,
                                 Math.min(call.replyUntilNanos, context.nanos + replyNanos)),

@@ -70,11 +70,26 @@ final class CoordinationContext {
         this.effects = effects;
     }
 
-    void see(MetadataView next) {
+    /// See [CoordinationMachine#observe].
+    void observe(
+            long nowNanos,
+            long nowWallMicros,
+            long clusterMicros,
+            long laterMicros,
+            MetadataView next) {
+        nanos = nowNanos;
+        wallMicros = nowWallMicros;
         if (next.index() > view.index()) {
             view = next;
             queues.clear();
         }
+        logMicros = Math.max(clusterMicros, view.stampMicros());
+        latestMicros = Math.max(laterMicros, logMicros);
+    }
+
+    /// See [CoordinationMachine#waitNanos].
+    long waitNanos() {
+        return wakeNanos == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, wakeNanos - nanos);
     }
 
     void emit(CoordinationEffect effect) {

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The coordination of one start of a node, as a state machine without threads, clocks or I/O.
 ///
-/// The shell passes the time and the view to [#observe] before any other method. It calls
-/// [#advance] after each new view and when [#waitNanos] has passed. Not thread-safe; the consumer
-/// of effects must not call back.
-public final class Coordinator {
+/// Not thread-safe; the consumer of effects must not call back.
+public final class Coordinator implements CoordinationMachine {
     /// Time for group 0 to reply to a call that waits for other clients, even if its limit is
     /// shorter. A barrier and a drain may also exceed their limit by this time, to withdraw.
     public static final Duration GRACE = Duration.ofSeconds(2);
@@ -70,17 +68,10 @@ public final class Coordinator {
                 : (limit.compareTo(LIMIT_MAX) > 0 ? LIMIT_MAX : limit).toNanos();
     }
 
-    /// Sets the time and the view for the following methods.
-    ///
-    /// @param clusterMicros the wall clock, corrected by those of the other nodes
-    /// @param latestMicros the same, but the later clock where the nodes are evenly divided
-    /// @param view must also advance with entries that change nothing
+    @Override
     public void observe(Moment now, long clusterMicros, long latestMicros, MetadataView view) {
-        context.nanos = now.nanos() - originNanos;
-        context.wallMicros = now.wallMicros();
-        context.see(view);
-        context.logMicros = Math.max(clusterMicros, context.view.stampMicros());
-        context.latestMicros = Math.max(latestMicros, context.logMicros);
+        context.observe(
+                now.nanos() - originNanos, now.wallMicros(), clusterMicros, latestMicros, view);
     }
 
     /// Begins a call. One that needs no entry finishes before this method returns.
@@ -256,12 +247,12 @@ public final class Coordinator {
         isStopped = true;
     }
 
-    /// Takes the outcome of a [CoordinationEffect.Propose].
+    @Override
     public void replied(long attempt, Outcome outcome) {
         context.replied(attempt, outcome);
     }
 
-    /// Does everything that is due. Only this method proposes entries.
+    @Override
     public void advance() {
         context.wakeNanos = Long.MAX_VALUE;
         if (!isStopped) {
@@ -290,11 +281,14 @@ public final class Coordinator {
         descriptors.values().removeIf(descriptor -> descriptor.advance(checksAll));
     }
 
-    /// Time until [#advance] is due; [Long#MAX_VALUE] if nothing is held or in progress.
+    @Override
     public long waitNanos() {
-        return context.wakeNanos == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : Math.max(0, context.wakeNanos - context.nanos);
+        return context.waitNanos();
+    }
+
+    /// Whether calls of a scope are accepted.
+    public boolean isOpen(CoordinationCall.Scope scope) {
+        return !closed.containsKey(scope);
     }
 
     /// Whether a holding is valid now. Once false, it stays false.

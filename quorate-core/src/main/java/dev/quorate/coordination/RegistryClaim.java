@@ -83,9 +83,12 @@ final class RegistryClaim {
         return put != null && put.mayBeApplied();
     }
 
-    /// Whether the value is owned, and no older one of its name exists.
+    /// Whether the value is owned, and no older value or client's claim of its name exists.
     boolean isFirst() {
         List<RegistryValue> queue = context.queue(key.kind(), key.name());
-        return state == State.OWNED && !queue.isEmpty() && queue.getFirst().key().equals(key);
+        return state == State.OWNED
+                && !queue.isEmpty()
+                && queue.getFirst().key().equals(key)
+                && token < context.view.registry().clients().firstToken(key.kind(), key.name());
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.Upgrade;
+import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.metadata.rules.RegistryRules;
 import dev.quorate.placement.GroupMerges;
 import dev.quorate.placement.NodeSteps;
@@ -135,6 +136,7 @@ final class ClusterController {
                     Rebalancer.automatic(view, turn.loads().current(), turn.now().wallMicros()));
         }
         entries.addAll(Leftovers.removals(view));
+        entries.addAll(ClientRules.expired(view, turn.now().wallMicros() - LATE_MICROS));
         for (MetadataEntry entry : entries) {
             zero.step(
                     new RaftInput.Propose(

@@ -139,6 +139,7 @@ public final class MetadataCache {
                     CatalogEntry.Checkpoint _,
                     CatalogEntry.Unchanged _,
                     RegistryChange _,
+                    ClientChange _,
                     DescriptorChange _,
                     MigrationChange.Checkpoint _,
                     VShardMove _,

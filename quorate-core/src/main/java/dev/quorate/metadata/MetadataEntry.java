@@ -27,6 +27,7 @@ public sealed interface MetadataEntry
                 MetadataEntry.SurrogateAlloc,
                 CaTrustChange,
                 CatalogEntry,
+                ClientChange,
                 Decision,
                 DescriptorChange,
                 GroupMerge,

@@ -4,14 +4,22 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The registry of group 0: named values, and the sessions of the nodes that own some of them.
-/// Immutable.
+/// The registry of group 0: named values, the sessions of the nodes that own some of them, and the
+/// part of the clients. Immutable.
 public final class RegistryTable {
     /// The registry before the first value.
     public static final RegistryTable EMPTY =
-            new RegistryTable(SortedTable.empty(), SortedTable.empty(), Usage.NONE, Usage.NONE);
+            new RegistryTable(
+                    SortedTable.empty(),
+                    SortedTable.empty(),
+                    Usage.NONE,
+                    Usage.NONE,
+                    ClientTable.EMPTY);
 
     /// Maximum number of values. From cluster version 5 on, sequences have a quota of their own, of
     /// the same size.
@@ -26,6 +34,7 @@ public final class RegistryTable {
     private final SortedTable<NodeId, NodeSession> sessions;
     private final Usage all;
     private final Usage sequences;
+    private final ClientTable clients;
 
     /// Tombstones of sequences are few, and do not count: a drop must work when the quota is full.
     private record Usage(int count, long bytes) {
@@ -50,7 +59,9 @@ public final class RegistryTable {
             SortedTable<RegistryKey, RegistryValue> values,
             SortedTable<NodeId, NodeSession> sessions,
             Usage all,
-            Usage sequences) {
+            Usage sequences,
+            ClientTable clients) {
+        this.clients = clients;
         this.values = values;
         this.sessions = sessions;
         this.all = all;
@@ -139,12 +150,43 @@ public final class RegistryTable {
     private RegistryTable changed(RegistryKey key, SortedTable<RegistryKey, RegistryValue> next) {
         Usage more = Usage.of(next.get(key)).minus(Usage.of(values.get(key)));
         return new RegistryTable(
-                next, sessions, all.plus(more), isSequence(key) ? sequences.plus(more) : sequences);
+                next,
+                sessions,
+                all.plus(more),
+                isSequence(key) ? sequences.plus(more) : sequences,
+                clients);
     }
 
     public RegistryTable with(NodeSession session) {
         return new RegistryTable(
-                values, sessions.with(session.boot().node(), session), all, sequences);
+                values, sessions.with(session.boot().node(), session), all, sequences, clients);
+    }
+
+    /// The sessions, claims and timed locks of clients.
+    ///
+    /// @hidden
+    public ClientTable clients() {
+        return clients;
+    }
+
+    /// A copy with another part of the clients.
+    ///
+    /// @hidden
+    public RegistryTable with(ClientTable next) {
+        return new RegistryTable(values, sessions, all, sequences, next);
+    }
+
+    /// The kinds and names whose values or claims differ from those of an earlier table. The time
+    /// depends on the number of changes.
+    ///
+    /// @hidden
+    public Set<RegistryKey> queuesChangedSince(RegistryTable earlier) {
+        Set<RegistryKey> queues = new TreeSet<>();
+        values.compare(
+                earlier.values,
+                value -> queues.add(new RegistryKey(value.key().kind(), value.key().name(), "")));
+        clients.compare(earlier.clients, claim -> queues.add(claim.queue()));
+        return queues;
     }
 
     /// A copy without the session of a node's starts before `incarnation`, and without the values
@@ -154,7 +196,8 @@ public final class RegistryTable {
         if (session == null || session.boot().incarnation() >= incarnation) {
             return this;
         }
-        RegistryTable next = new RegistryTable(values, sessions.without(node), all, sequences);
+        RegistryTable next =
+                new RegistryTable(values, sessions.without(node), all, sequences, clients);
         for (RegistryValue value : values.values()) {
             if (session.boot().equals(value.owner())) {
                 next = next.without(value.key());
@@ -168,12 +211,13 @@ public final class RegistryTable {
         return this == other
                 || (other instanceof RegistryTable that
                         && values.equals(that.values)
-                        && sessions.equals(that.sessions));
+                        && sessions.equals(that.sessions)
+                        && clients.equals(that.clients));
     }
 
     @Override
     public int hashCode() {
-        return 31 * values.hashCode() + sessions.hashCode();
+        return Objects.hash(values, sessions, clients);
     }
 
     @Override

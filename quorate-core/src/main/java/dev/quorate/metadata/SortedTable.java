@@ -40,11 +40,45 @@ final class SortedTable<K extends Comparable<K>, V> {
     }
 
     @Nullable V get(K key) {
+        Node<K, V> node = find(key);
+        return node == null ? null : node.value;
+    }
+
+    /// The value of the lowest key from `first` on; null if there is none.
+    @Nullable V ceiling(K first) {
+        V found = null;
+        for (Node<K, V> at = root; at != null; ) {
+            boolean isInside = first.compareTo(at.key) <= 0;
+            found = isInside ? at.value : found;
+            at = isInside ? at.left : at.right;
+        }
+        return found;
+    }
+
+    /// Reports the values that only one of two tables has. Skips shared subtrees.
+    void compare(SortedTable<K, V> other, Consumer<V> differing) {
+        other.reportMissing(root, differing);
+        reportMissing(other.root, differing);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void reportMissing(@Nullable Node<K, V> foreign, Consumer<V> missing) {
+        Node<K, V> own = foreign == null ? null : find(foreign.key);
+        if (foreign != null && own != foreign) {
+            if (own == null || !own.value.equals(foreign.value)) {
+                missing.accept(foreign.value);
+            }
+            reportMissing(foreign.left, missing);
+            reportMissing(foreign.right, missing);
+        }
+    }
+
+    private @Nullable Node<K, V> find(K key) {
         Node<K, V> at = root;
         while (at != null) {
             int order = key.compareTo(at.key);
             if (order == 0) {
-                return at.value;
+                return at;
             }
             at = order < 0 ? at.left : at.right;
         }

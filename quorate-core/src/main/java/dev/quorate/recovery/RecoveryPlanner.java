@@ -15,6 +15,7 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
+import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
@@ -170,6 +171,7 @@ final class RecoveryPlanner {
         }
         if (!plan.finding(GroupId.METADATA).isComplete()) {
             entries.addAll(IssuedNumbers.skipping(view));
+            entries.addAll(ClientRules.afterLoss(view));
         }
         if (!entries.isEmpty() && ArchiveSettings.isOn(view)) {
             entries.add(

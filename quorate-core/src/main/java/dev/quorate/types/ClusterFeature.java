@@ -89,7 +89,9 @@ public enum ClusterFeature {
     /// The commands `Q.*` of clients that are not nodes.
     CLIENT_COMMANDS(ClusterVersion.V5),
     /// Messages and rows of entities.
-    ENTITIES(ClusterVersion.V5);
+    ENTITIES(ClusterVersion.V5),
+    /// Sessions and claims of clients, and timed locks.
+    CLIENT_SESSIONS(ClusterVersion.V5);
 
     private final int since;
 

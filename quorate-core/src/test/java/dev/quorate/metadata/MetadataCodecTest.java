@@ -67,6 +67,22 @@ class MetadataCodecTest {
     }
 
     @Test
+    void theStateOfClientsHasItsGoldenBytes() throws IOException {
+        MetadataState state = clientState();
+        assertThat(state.encode()).isEqualTo(golden("state-clients", state.encode()));
+        assertThat(MetadataState.decode(state.encode())).isEqualTo(state);
+    }
+
+    private static MetadataState clientState() {
+        MetadataState state = MetadataState.EMPTY;
+        state = state.apply(1, 16, new ClientChange.Open("shop", 7, 15_000_000)).state();
+        state = state.apply(2, 17, everyKind().get("client-claim")).state();
+        state = state.apply(3, 18, new ClientChange.Hold("shop", "job", "h", 0, 900, 18)).state();
+        assertThat(state.view().registry().clients().claims()).hasSize(1);
+        return state;
+    }
+
+    @Test
     void unknownFieldsSurviveARoundTrip() {
         // given an entry and a node record with fields of a newer build
         NodeInfo plain = learner(7);
@@ -167,7 +183,7 @@ class MetadataCodecTest {
         mutate(
                 seed,
                 4_000,
-                List.of(small.encode(), sampleState().encode()),
+                List.of(small.encode(), sampleState().encode(), clientState().encode()),
                 bytes -> MetadataState.decode(bytes).encode());
     }
 

@@ -77,6 +77,7 @@ final class RandomEntries {
             case "CA_E", "CA_S", "CA_N", "CA_F", "CA_A" -> trust(kind, view);
             case "NODE" -> nodeKey(kind, view);
             case "REGI", "SESS", "CATA" -> registry(kind, view);
+            case "CLIE" -> client(kind, view);
             case "TOKE" -> token(kind, view);
             case "DESC" -> descriptorChange(kind, view);
             case "MIGR" -> migration(kind, view);
@@ -85,6 +86,39 @@ final class RandomEntries {
             case "GROU" -> merge(kind, view);
             case "REAS", "LEAD", "REMO", "REPO" -> routing(kind, view);
             default -> topology(kind, view);
+        };
+    }
+
+    private MetadataEntry client(EntryKind kind, MetadataView view) {
+        List<ClaimSession> sessions = view.registry().clients().sessions();
+        long session = sessions.isEmpty() ? 1 : pick(sessions).id();
+        String user = pick(List.of("shop", "shop", "shop", "mail"));
+        return switch (kind) {
+            case CLIENT_OPEN -> new ClientChange.Open(user, number(9), 5_000_000);
+            case CLIENT_RENEW ->
+                    new ClientChange.Renew(List.of(new ClientChange.Renewal(user, session)));
+            case CLIENT_CLOSE -> new ClientChange.Close(user, session);
+            case CLIENT_CLAIM ->
+                    new ClientChange.Claim(
+                            user,
+                            session,
+                            number(4),
+                            "lock",
+                            pick(TABLES),
+                            Bytes.utf8("v"),
+                            n(1),
+                            UnknownFields.NONE);
+            case CLIENT_RELEASE -> new ClientChange.Release(user, session, number(4));
+            case CLIENT_HOLD ->
+                    new ClientChange.Hold(
+                            user,
+                            pick(TABLES),
+                            "h" + number(2),
+                            random.nextInt(2),
+                            number(3_000_000),
+                            view.stampMicros());
+            case CLIENT_EXPIRE -> new ClientChange.Expire(UnknownFields.NONE);
+            default -> new ClientChange.EndAll(UnknownFields.NONE);
         };
     }
 

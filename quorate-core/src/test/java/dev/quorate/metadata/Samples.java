@@ -202,6 +202,29 @@ public final class Samples {
         kinds.put(
                 "session-end",
                 new RegistryChange.EndSession(boot, RegistryChange.EndSession.Cause.EXPIRED));
+        kinds.put("client-open", new ClientChange.Open("shop", 7, 15_000_000));
+        kinds.put(
+                "client-renew",
+                new ClientChange.Renew(
+                        List.of(
+                                new ClientChange.Renewal("shop", 17),
+                                new ClientChange.Renewal("mail", 18))));
+        kinds.put("client-close", new ClientChange.Close("shop", 17));
+        kinds.put(
+                "client-claim",
+                new ClientChange.Claim(
+                        "shop",
+                        17,
+                        1,
+                        "lock",
+                        "report",
+                        Bytes.utf8("x"),
+                        n(2),
+                        UnknownFields.NONE));
+        kinds.put("client-release", new ClientChange.Release("shop", 17, 1));
+        kinds.put("client-hold", new ClientChange.Hold("shop", "report", "h", 2, 1_000, 900));
+        kinds.put("client-expire", new ClientChange.Expire(UnknownFields.NONE));
+        kinds.put("client-end-all", new ClientChange.EndAll(UnknownFields.NONE));
         kinds.put("surrogate-alloc", new MetadataEntry.SurrogateAlloc(0, 1024));
         kinds.put("descriptor-lease-grant", new DescriptorChange.LeaseGrant(lease("t", 3, 1, 900)));
         kinds.put(

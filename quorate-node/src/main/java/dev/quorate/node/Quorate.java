@@ -29,6 +29,7 @@ import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteData;
+import dev.quorate.node.remote.ServedCoordination;
 import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.RequestGateway;
@@ -118,7 +119,12 @@ public final class Quorate implements Cluster, AutoCloseable {
                 new RemoteCalls(
                         new RemoteData(
                                 this, client, entities.session, budget, logMicros, () -> this),
-                        null,
+                        new ServedCoordination(
+                                parts.groupZero(),
+                                parts.boot().node(),
+                                gateway.scheduler(),
+                                Callbacks.VIRTUAL,
+                                parts.groupZero().coordinator(parts.boot())::submit),
                         logMicros);
         metadata = new ClusterMetadata(parts.appliers(), queries);
         health =

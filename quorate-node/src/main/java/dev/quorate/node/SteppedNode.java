@@ -18,7 +18,10 @@ import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.QueryPorts;
 import dev.quorate.node.remote.RemoteCalls;
+import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteData;
+import dev.quorate.node.remote.ServedCoordination;
+import dev.quorate.node.remote.SteppedSequences;
 import dev.quorate.node.runtime.ClientRequest;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
@@ -59,6 +62,7 @@ public final class SteppedNode implements Cluster {
     private @Nullable ServiceBudget budget;
     private @Nullable EntityHost entities;
     private @Nullable RemoteCalls remote;
+    private long bootEpoch;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -93,6 +97,11 @@ public final class SteppedNode implements Cluster {
             tracker.metadataChanged(after);
             zero.update(after);
             tracker.publish();
+        } else if (effect instanceof NodeEffect.MetadataApplied(var _, var state)) {
+            // the calls of clients also wait for entries that change nothing
+            if (remote != null && state.index() > zero.view().index()) {
+                zero.update(state.view());
+            }
         } else if (effect instanceof NodeEffect.LeaderChanged(var group, long term, var leader)) {
             tracker.leaderChanged(group, term, leader);
             tracker.publish();
@@ -157,6 +166,7 @@ public final class SteppedNode implements Cluster {
         ServiceUpgrade upgrade =
                 new ServiceUpgrade(zero, new NodeBoot(self, bootEpoch), machines, scheduler);
         upgrade.start();
+        this.bootEpoch = bootEpoch;
         versions = upgrade;
         return upgrade;
     }
@@ -201,7 +211,14 @@ public final class SteppedNode implements Cluster {
                                     "a stepped node runs no procedure that is a query");
                         });
         data.register(procedures.byName());
-        remote = new RemoteCalls(data, null, zero::nowMicros);
+        RemoteCoordination coordination =
+                new ServedCoordination(
+                        zero,
+                        self,
+                        scheduler,
+                        turn -> scheduler.after(0, turn),
+                        new SteppedSequences(zero, new NodeBoot(self, bootEpoch), scheduler));
+        remote = new RemoteCalls(data, coordination, zero::nowMicros);
     }
 
     @Override

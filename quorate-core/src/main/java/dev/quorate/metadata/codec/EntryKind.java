@@ -2,6 +2,7 @@ package dev.quorate.metadata.codec;
 
 import dev.quorate.metadata.CaTrustChange;
 import dev.quorate.metadata.CatalogEntry;
+import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.GroupMerge;
@@ -424,7 +425,57 @@ public enum EntryKind {
             2,
             RegistryChange.EndSession.class,
             RegistryFields::writeSessionEnd,
-            RegistryFields::readSessionEnd);
+            RegistryFields::readSessionEnd),
+    CLIENT_OPEN(
+            160,
+            ClusterVersion.V5,
+            ClientChange.Open.class,
+            ClientFields::writeOpen,
+            ClientFields::readOpen),
+    CLIENT_RENEW(
+            161,
+            ClusterVersion.V5,
+            ClientChange.Renew.class,
+            ClientFields::writeRenew,
+            ClientFields::readRenew),
+    CLIENT_CLOSE(
+            162,
+            ClusterVersion.V5,
+            ClientChange.Close.class,
+            (to, e) -> to.text(1, e.user()).number(2, e.session()),
+            from -> new ClientChange.Close(from.text(1), from.number(2), from.unknown())),
+    CLIENT_CLAIM(
+            163,
+            ClusterVersion.V5,
+            ClientChange.Claim.class,
+            ClientFields::writeClaim,
+            ClientFields::readClaim),
+    CLIENT_RELEASE(
+            164,
+            ClusterVersion.V5,
+            ClientChange.Release.class,
+            (to, e) -> to.text(1, e.user()).number(2, e.session()).number(3, e.number()),
+            from ->
+                    new ClientChange.Release(
+                            from.text(1), from.number(2), from.number(3), from.unknown())),
+    CLIENT_HOLD(
+            165,
+            ClusterVersion.V5,
+            ClientChange.Hold.class,
+            ClientFields::writeHold,
+            ClientFields::readHold),
+    CLIENT_EXPIRE(
+            166,
+            ClusterVersion.V5,
+            ClientChange.Expire.class,
+            (to, _) -> to,
+            from -> new ClientChange.Expire(from.unknown())),
+    CLIENT_END_ALL(
+            167,
+            ClusterVersion.V5,
+            ClientChange.EndAll.class,
+            (to, _) -> to,
+            from -> new ClientChange.EndAll(from.unknown()));
 
     private static final List<EntryKind> ALL = List.of(values());
 

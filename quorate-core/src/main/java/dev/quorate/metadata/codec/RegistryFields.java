@@ -92,7 +92,10 @@ final class RegistryFields {
                             .number(2, session.expiresAtMicros())
                             .toByteArray());
         }
-        return new FieldWriter().sequence(1, values).sequence(2, sessions);
+        return new FieldWriter()
+                .sequence(1, values)
+                .sequence(2, sessions)
+                .message(3, ClientFields.table(table.clients()));
     }
 
     static RegistryTable readTable(ByteBuffer encoded) {
@@ -127,6 +130,7 @@ final class RegistryFields {
             table = table.with(new NodeSession(boot, session.number(2)));
             session.requireAllKnown();
         }
+        table = table.with(ClientFields.readTable(from.message(3)));
         from.requireAllKnown();
         return table;
     }

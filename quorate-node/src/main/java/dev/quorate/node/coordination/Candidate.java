@@ -1,10 +1,11 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.lock.Candidacy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /// A client that stands for election, until it is closed or lost.
-public final class Candidate implements AutoCloseable {
+public final class Candidate implements Candidacy, AutoCloseable {
 
     private final CallHandle place;
 
@@ -16,21 +17,25 @@ public final class Candidate implements AutoCloseable {
     /// Waits until this candidate leads.
     ///
     /// @return false if the limit has passed, or it cannot be elected any more ([#lost])
+    @Override
     public boolean awaitElected(Duration limit) throws InterruptedException {
         return place.awaitFirst(limit);
     }
 
     /// Whether this candidate certainly leads now.
+    @Override
     public boolean isLeader() {
         return place.isFirst();
     }
 
     /// The fencing token: every later leader has a higher one ([ClusterLock#token]).
+    @Override
     public long token() {
         return place.value();
     }
 
     /// Completes when this candidate does not lead any more and will not be elected: stand again.
+    @Override
     public CompletableFuture<Void> lost() {
         return place.lost.future();
     }

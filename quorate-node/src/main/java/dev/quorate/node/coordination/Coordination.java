@@ -1,17 +1,20 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.lock.Locks;
+import dev.quorate.lock.TimedLock;
 import dev.quorate.metadata.NodeBoot;
-import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Locks, leader elections, barriers and a register of running services for the nodes of a cluster.
+/// Clients with sessions of their own stand in the same queues.
 ///
 /// What a node holds is released when it is closed, when the node stops or restarts, and 15 seconds
 /// after the node was lost. Methods block, and are meant for virtual threads; they throw a
@@ -22,13 +25,7 @@ import java.util.Optional;
 ///     storage.write(report, lock.token());
 /// }
 /// ```
-public final class Coordination implements AutoCloseable {
-    private static final String ELECTION = "election";
-    private static final String SERVICE = "service";
-
-    private static final Comparator<RegistryValue> BY_CREATION =
-            Comparator.comparingLong(RegistryValue::createdIndex);
-
+public final class Coordination implements Locks, AutoCloseable {
     private final MetadataClient metadata;
 
     private final Observed.Changes changes;
@@ -56,6 +53,7 @@ public final class Coordination implements AutoCloseable {
     /// [#within] applies only to joining the queue.
     ///
     /// @throws InterruptedException if the thread was interrupted while it waited
+    @Override
     public ClusterLock lock(String name) throws InterruptedException {
         return acquire(name, metadata.limit(), ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
@@ -64,6 +62,7 @@ public final class Coordination implements AutoCloseable {
     ///
     /// @param limit may be zero: group 0 has at least two seconds to reply
     /// @return the lock; empty if another client held it all the time
+    @Override
     public Optional<ClusterLock> tryLock(String name, Duration limit) throws InterruptedException {
         return acquire(name, limit, limit);
     }
@@ -74,21 +73,37 @@ public final class Coordination implements AutoCloseable {
         return place.succeeds() ? Optional.of(new ClusterLock(name, place)) : Optional.empty();
     }
 
-    private Optional<RegistryValue> first(String kind, String name) {
-        return metadata.view().registry().valuesOf(kind, name).stream().min(BY_CREATION);
+    /// Takes a lock for a fixed time of up to 366 days, without waiting. It outlasts this node.
+    /// Timed locks have their own names. Needs cluster version 5.
+    ///
+    /// @return empty if it is held
+    @Override
+    public Optional<TimedLock> tryLockFor(String name, Duration time) {
+        return NodeTimedLock.take(metadata, name, time);
+    }
+
+    @Override
+    public boolean isOpen() {
+        return metadata.isOpen(CoordinationCall.Scope.SESSION);
+    }
+
+    private Stream<QueuedClaim> queue(String kind, String name) {
+        return QueuedClaim.queue(metadata.view().registry(), kind, name).stream();
     }
 
     /// Stands for election. One candidate leads at a time; when it resigns or is lost, the next one
     /// in the order of their calls follows.
     ///
     /// @param value for those who look for the leader, such as its address
+    @Override
     public Candidate campaign(String election, String value) {
-        return new Candidate(enlist(ELECTION, election, value));
+        return new Candidate(enlist(QueuedClaim.ELECTION, election, value));
     }
 
     /// The leader of an election, as far as this node has seen.
     public Observed<Optional<Leader>> leader(String election) {
-        return new Observed<>(() -> first(ELECTION, election).map(Leader::of), changes);
+        return new Observed<>(
+                () -> queue(QueuedClaim.ELECTION, election).findFirst().map(Leader::of), changes);
     }
 
     /// Waits until `parties` clients, on any nodes, have called this method with the same name.
@@ -105,17 +120,13 @@ public final class Coordination implements AutoCloseable {
     ///
     /// @param instance where to find it, such as its address; several nodes may announce equal ones
     public Announcement announce(String service, String instance) {
-        return new Announcement(enlist(SERVICE, service, instance));
+        return new Announcement(enlist(QueuedClaim.SERVICE, service, instance));
     }
 
     /// The announced instances of a service, the oldest first.
     public Observed<List<ServiceInstance>> instances(String service) {
         return new Observed<>(
-                () ->
-                        metadata.view().registry().valuesOf(SERVICE, service).stream()
-                                .sorted(BY_CREATION)
-                                .map(ServiceInstance::of)
-                                .toList(),
+                () -> queue(QueuedClaim.SERVICE, service).map(ServiceInstance::of).toList(),
                 changes);
     }
 

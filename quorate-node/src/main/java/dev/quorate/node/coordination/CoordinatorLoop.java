@@ -8,6 +8,7 @@ import dev.quorate.coordination.Coordinator;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.types.Moment;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -98,6 +100,11 @@ public final class CoordinatorLoop {
             machine.start(handle.id, call, limit);
             return handle;
         });
+    }
+
+    /// Begins a call that creates no holding, without blocking the caller.
+    public CompletableFuture<CallResult> submit(CoordinationCall call, Duration limit) {
+        return CompletableFuture.supplyAsync(() -> start(call, limit).await(), Callbacks.VIRTUAL);
     }
 
     void cancel(long id) {

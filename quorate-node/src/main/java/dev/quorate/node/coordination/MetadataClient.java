@@ -133,6 +133,11 @@ final class MetadataClient {
         var _ = loop.start(new CoordinationCall.Close(scope), Coordinator.GRACE).await();
     }
 
+    /// Whether calls of a scope are accepted.
+    boolean isOpen(CoordinationCall.Scope scope) {
+        return loop.step(coordinator -> coordinator.isOpen(scope));
+    }
+
     /// Whether the node has stopped.
     boolean isStopped() {
         return !loop.whyStopped().isEmpty();

@@ -1,7 +1,6 @@
 package dev.quorate.node.remote;
 
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// A node's calls for clients. They check no rights, except through a [RemoteCaller]. No method
 /// blocks or throws: futures fail with a [RemoteError], and may complete on any thread. Cancelling
@@ -9,4 +8,4 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param logMicros the node's estimate of log time
 public record RemoteCalls(
-        RemoteData data, @Nullable RemoteCoordination coordination, LongSupplier logMicros) {}
+        RemoteData data, RemoteCoordination coordination, LongSupplier logMicros) {}

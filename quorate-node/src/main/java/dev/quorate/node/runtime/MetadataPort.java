@@ -20,7 +20,9 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,6 +49,7 @@ public final class MetadataPort
     /// Null while no disk is full.
     private volatile @Nullable DiskAlerts full;
 
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private long changes;
     private boolean isClosed;
     private volatile @Nullable CoordinatorLoop coordinator;
@@ -95,6 +98,12 @@ public final class MetadataPort
         if (loop != null) {
             loop.viewChanged();
         }
+        listeners.forEach(Runnable::run);
+    }
+
+    /// Runs an action after each [#update]; it must not block.
+    public void onUpdate(Runnable listener) {
+        listeners.add(listener);
     }
 
     /// Wakes threads that wait for a change of the node's view of the cluster; does not block.
@@ -139,21 +148,21 @@ public final class MetadataPort
         return committed >= 0 && view.index() >= committed;
     }
 
+    /// Begins a linearizable read of group 0, whose outcome has the index that was committed.
+    public CompletableFuture<Outcome> ask(Duration limit) {
+        RequestGateway open = gateway;
+        return open == null
+                ? CompletableFuture.completedFuture(refuse("this node is starting"))
+                : open.ask(
+                        GroupId.METADATA, Bytes.EMPTY, ReadLevel.LINEARIZABLE, limit, Reach.HERE);
+    }
+
     /// The index at which group 0 answers a read; -1 if it does not.
     private long read(Duration limit) {
-        RequestGateway open = gateway;
-        if (open == null) {
+        if (gateway == null) {
             return -1;
         }
-        Outcome outcome =
-                await(
-                        open.ask(
-                                GroupId.METADATA,
-                                Bytes.EMPTY,
-                                ReadLevel.LINEARIZABLE,
-                                limit,
-                                Reach.HERE),
-                        limit.multipliedBy(2));
+        Outcome outcome = await(ask(limit), limit.multipliedBy(2));
         if (outcome instanceof Outcome.Applied) {
             lostQuorum = "";
         } else if (outcome instanceof Outcome.Rejected refused

@@ -1,0 +1,260 @@
+package dev.quorate.coordination;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.metadata.ClaimSession;
+import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.ClientClaim;
+import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.MetadataOutcome;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.TimedHold;
+import dev.quorate.metadata.UnknownFields;
+import dev.quorate.metadata.rules.ClientRules;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Moment;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// Serves the sessions, claims and timed locks of clients on one node (docs/adr/0085). It holds
+/// nothing for them: all that outlasts a call is in group 0, so any node can take the next one.
+///
+/// Not thread-safe; the receivers of effects and replies must not call back.
+public final class ClaimServer implements CoordinationMachine {
+    /// Calls in progress. Renewals are counted apart, so that waits cannot displace them.
+    static final int CALLS_MAX = 32_768;
+
+    private static final ClaimReply OK = new ClaimReply.Done(0, 0);
+
+    private record Proposed(
+            ServedCall call, RetriedProposal proposal, Consumer<RetriedProposal> whenVisible) {}
+
+    /// Counts calls in progress, in all and by user.
+    private static final class Admission {
+        private final Map<String, Integer> byUser = new TreeMap<>();
+        private int count;
+
+        boolean admits(ServedCall call) {
+            if (count >= CALLS_MAX
+                    || byUser.getOrDefault(call.user, 0) >= CALLS_MAX / ClientTable.SHARES) {
+                return false;
+            }
+            count++;
+            byUser.merge(call.user, 1, Integer::sum);
+            call.onFinish(() -> {
+                count--;
+                byUser.computeIfPresent(call.user, (_, open) -> open == 1 ? null : open - 1);
+            });
+            return true;
+        }
+    }
+
+    private final long originNanos;
+    private final CoordinationContext context;
+    private final ViewConfirmation confirmation;
+    private final RenewalBatches renewals;
+    private final ClaimWaits waits;
+    private final Admission openCalls = new Admission();
+    private final Admission openRenewals = new Admission();
+    // in the order of the calls, which becomes the order of the queues
+    private final List<Proposed> proposals = new ArrayList<>();
+    private long lastSerial;
+
+    /// Creates a server without calls.
+    ///
+    /// @param effects gets only [CoordinationEffect.Propose]
+    /// @param read begins a linearizable read of group 0, whose outcome goes to [#confirmed]
+    public ClaimServer(
+            NodeId self,
+            Moment now,
+            RandomGenerator random,
+            Consumer<CoordinationEffect> effects,
+            Runnable read) {
+        originNanos = now.nanos();
+        context = new CoordinationContext(new NodeBoot(self, 0), random, effects);
+        confirmation = new ViewConfirmation(context, read);
+        renewals = new RenewalBatches(context, confirmation);
+        waits = new ClaimWaits(context, confirmation);
+    }
+
+    /// The refusal of all commands at an earlier cluster version.
+    public static ClaimReply.Invalid unsupported(int version) {
+        return new ClaimReply.Invalid(
+                Outcome.Code.UNSUPPORTED.name(),
+                "this needs cluster version %d, and the cluster is at %d; upgrade all nodes"
+                        .formatted(ClusterFeature.CLIENT_SESSIONS.since(), version));
+    }
+
+    @Override
+    public void observe(Moment now, long clusterMicros, long latestMicros, MetadataView view) {
+        context.observe(
+                now.nanos() - originNanos, now.wallMicros(), clusterMicros, latestMicros, view);
+        waits.viewChanged();
+    }
+
+    /// Begins a call. One that the view decides is answered before this method returns.
+    public void start(ServedCall call, ClaimRequest request) {
+        call.serial = ++lastSerial;
+        call.arrivalNanos = context.nanos;
+        context.wake();
+        if (!(request instanceof ClaimRequest.Renew ? openRenewals : openCalls).admits(call)) {
+            call.fail("too many commands wait on this node; retry later, or on another node");
+        } else {
+            serve(call, request);
+        }
+    }
+
+    private void serve(ServedCall call, ClaimRequest request) {
+        if (!ClusterFeature.CLIENT_SESSIONS.isIn(context.view.version())) {
+            if (confirmation.covers(call)) {
+                call.finish(unsupported(context.view.version()));
+            } else {
+                confirmation.await(call, () -> serve(call, request));
+            }
+            return;
+        }
+        switch (request) {
+            case ClaimRequest.Open open -> open(call, open);
+            case ClaimRequest.Renew renew -> renewals.add(call, renew);
+            case ClaimRequest.Close(long session) -> close(call, session);
+            case ClaimRequest.Claim claim -> claim(call, claim);
+            case ClaimRequest.Await await ->
+                    waits.awaitFirst(call, await.session(), await.number(), await.limit());
+            case ClaimRequest.Release(long session, long number) -> release(call, session, number);
+            case ClaimRequest.Members members -> waits.awaitChange(call, members);
+            case ClaimRequest.Hold hold -> hold(call, hold);
+        }
+    }
+
+    private ClientTable table() {
+        return context.view.registry().clients();
+    }
+
+    private void open(ServedCall call, ClaimRequest.Open open) {
+        long nonce = context.random.nextLong();
+        propose(
+                call,
+                new ClientChange.Open(call.user, nonce, open.lifetime().toNanos() / 1_000),
+                applied -> {
+                    ClaimSession session = table().openedWith(nonce);
+                    if (session == null || !session.user().equals(call.user)) {
+                        call.fail("the session has expired before this node could reply");
+                    } else {
+                        call.finish(session, applied);
+                    }
+                });
+    }
+
+    private void close(ServedCall call, long id) {
+        ClaimSession session = table().session(id);
+        if (session == null && id <= table().lastSession()) {
+            call.finish(OK);
+        } else if (session == null
+                || session.user().equals(call.user)
+                || !call.refuseSession(context.view, id, /* isCurrent= */ false)) {
+            propose(call, new ClientChange.Close(call.user, id), _ -> call.finish(OK));
+        }
+    }
+
+    private void claim(ServedCall call, ClaimRequest.Claim claim) {
+        ClientChange.Claim entry =
+                new ClientChange.Claim(
+                        call.user,
+                        claim.session(),
+                        claim.number(),
+                        claim.kind(),
+                        claim.name(),
+                        claim.value(),
+                        context.self.node(),
+                        UnknownFields.NONE);
+        Runnable await =
+                () -> waits.awaitFirst(call, claim.session(), claim.number(), claim.limit());
+        ClientClaim known = waits.find(call, claim.session(), claim.number());
+        MetadataOutcome.Rejected mismatch =
+                known == null ? null : ClientRules.mismatch(known, entry);
+        if (mismatch != null) {
+            call.refuse(mismatch);
+        } else if (known != null) {
+            await.run();
+        } else if (!call.isFinished()) {
+            propose(call, entry, _ -> await.run());
+        }
+    }
+
+    private void release(ServedCall call, long id, long number) {
+        if (call.refuseSession(context.view, id, /* isCurrent= */ false)) {
+            return;
+        }
+        ClaimSession session = table().session(id);
+        if (session != null
+                && number <= session.lastNumber()
+                && table().claim(id, number) == null) {
+            call.finish(OK);
+        } else {
+            propose(call, new ClientChange.Release(call.user, id, number), _ -> call.finish(OK));
+        }
+    }
+
+    private void hold(ServedCall call, ClaimRequest.Hold hold) {
+        propose(
+                call,
+                hold.entry(call.user, context.logMicros),
+                _ -> {
+                    TimedHold held = table().hold(hold.name(), hold.holder());
+                    call.finish(new ClaimReply.Done(held == null ? 0 : held.token(), 0));
+                });
+    }
+
+    private void propose(ServedCall call, ClientChange entry, Consumer<RetriedProposal> then) {
+        call.mayHaveEffect = true;
+        long untilNanos = context.nanos + ServedCall.REPLY_NANOS;
+        proposals.add(new Proposed(call, new RetriedProposal(context, entry, untilNanos), then));
+    }
+
+    @Override
+    public void replied(long attempt, Outcome outcome) {
+        context.replied(attempt, outcome);
+    }
+
+    /// Takes the outcome of a read.
+    public void confirmed(Outcome outcome) {
+        confirmation.replied(outcome);
+        context.wake();
+    }
+
+    @Override
+    public void advance() {
+        context.wakeNanos = Long.MAX_VALUE;
+        proposals.removeIf(this::advance);
+        renewals.advance();
+        waits.advance();
+        confirmation.resume();
+        confirmation.advance(lastSerial, !waits.isEmpty());
+    }
+
+    private boolean advance(Proposed one) {
+        if (one.call.isFinished()) {
+            return true;
+        }
+        if (!one.proposal.advance()) {
+            return false;
+        }
+        if (one.proposal.isVisible()) {
+            confirmation.sawEntryOf(one.call);
+            one.whenVisible.accept(one.proposal);
+        } else {
+            one.call.fail(one.proposal);
+        }
+        return true;
+    }
+
+    @Override
+    public long waitNanos() {
+        return context.waitNanos();
+    }
+}

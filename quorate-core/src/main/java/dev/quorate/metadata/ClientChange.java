@@ -1,0 +1,151 @@
+package dev.quorate.metadata;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
+import java.util.List;
+
+/// A change of the sessions, claims and timed locks of clients (docs/adr/0085). Late and repeated
+/// copies are harmless. A rejection has the form of a [ClaimRefusal].
+///
+/// @hidden
+public sealed interface ClientChange extends MetadataEntry {
+    /// Opens a session, unless one with this nonce exists.
+    ///
+    /// @param nonce a random number by which the proposer finds the session
+    record Open(String user, long nonce, long lifetimeMicros, UnknownFields unknown)
+            implements ClientChange {
+        public Open {
+            requireText("a user's name", user);
+            ClaimSession.requireLifetime(lifetimeMicros);
+        }
+
+        /// Creates an entry without unknown fields.
+        public Open(String user, long nonce, long lifetimeMicros) {
+            this(user, nonce, lifetimeMicros, UnknownFields.NONE);
+        }
+    }
+
+    /// A session, and the user who asks for its renewal.
+    record Renewal(String user, long session) {}
+
+    /// Renews each session that has not expired and belongs to the user. It is never rejected: the
+    /// result for each session is its state afterwards.
+    record Renew(List<Renewal> renewals, UnknownFields unknown) implements ClientChange {
+        public Renew {
+            renewals = List.copyOf(renewals);
+        }
+
+        /// Creates an entry without unknown fields.
+        public Renew(List<Renewal> renewals) {
+            this(renewals, UnknownFields.NONE);
+        }
+    }
+
+    /// Ends a session with its claims, if it exists.
+    record Close(String user, long session, UnknownFields unknown) implements ClientChange {
+        /// Creates an entry without unknown fields.
+        public Close(String user, long session) {
+            this(user, session, UnknownFields.NONE);
+        }
+    }
+
+    /// Queues a claim, unless it exists.
+    ///
+    /// @param number must exceed all earlier numbers of the session
+    /// @param via the node that proposes it
+    record Claim(
+            String user,
+            long session,
+            long number,
+            String kind,
+            String name,
+            Bytes value,
+            NodeId via,
+            UnknownFields unknown)
+            implements ClientChange {
+        public Claim {
+            requireNumber(number);
+            requireText("a kind", kind);
+            requireText("a name", name);
+            RegistryValue.requireSize(value);
+        }
+    }
+
+    /// Removes a claim, and refuses its number from now on.
+    record Release(String user, long session, long number, UnknownFields unknown)
+            implements ClientChange {
+        public Release {
+            requireNumber(number);
+        }
+
+        /// Creates an entry without unknown fields.
+        public Release(String user, long session, long number) {
+            this(user, session, number, UnknownFields.NONE);
+        }
+    }
+
+    /// Takes a timed lock, or sets its end.
+    ///
+    /// @param user empty for a node
+    /// @param number 0 to take the lock; otherwise it must exceed the holder's earlier numbers
+    /// @param sentMicros the proposer's estimate of log time. The lock's time counts from here if
+    ///   the entry's timestamp is earlier, as it is after a leader's restart.
+    record Hold(
+            String user,
+            String name,
+            String holder,
+            long number,
+            long micros,
+            long sentMicros,
+            UnknownFields unknown)
+            implements ClientChange {
+        public Hold {
+            requireText("a name", name);
+            requireText("a holder", holder);
+            GroupInfo.requireNotNegative("number", number);
+            if (micros < (number == 0 ? 1 : 0) || micros > TimedHold.MICROS_MAX) {
+                throw new IllegalArgumentException(
+                        "a timed lock lasts between a millisecond and 366 days");
+            }
+            if (sentMicros < 0 || sentMicros > Long.MAX_VALUE / 2) {
+                throw new IllegalArgumentException("not a log time: " + sentMicros);
+            }
+        }
+
+        /// Creates an entry without unknown fields.
+        public Hold(
+                String user,
+                String name,
+                String holder,
+                long number,
+                long micros,
+                long sentMicros) {
+            this(user, name, holder, number, micros, sentMicros, UnknownFields.NONE);
+        }
+    }
+
+    /// Removes a limited number of the sessions and timed locks whose time has passed.
+    record Expire(UnknownFields unknown) implements ClientChange {}
+
+    /// Ends all sessions, because a recovery may have lost some of their claims.
+    record EndAll(UnknownFields unknown) implements ClientChange {}
+
+    /// Checks the number of a claim or of a change of a timed lock.
+    static void requireNumber(long number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("numbers begin at 1, not at " + number);
+        }
+    }
+
+    /// Checks a text that becomes part of a key.
+    static void requireText(String what, String text) {
+        if (text.isEmpty() || text.length() > RegistryKey.TEXT_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "%s has 1 to %d characters, not %d"
+                            .formatted(what, RegistryKey.TEXT_LENGTH_MAX, text.length()));
+        }
+        if (!Bytes.utf8(text).toUtf8().equals(text)) {
+            throw new IllegalArgumentException(what + " has an unpaired surrogate");
+        }
+    }
+}

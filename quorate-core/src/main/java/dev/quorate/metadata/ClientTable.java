@@ -1,0 +1,297 @@
+package dev.quorate.metadata;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The part of the registry that belongs to clients: sessions, claims and timed locks. It has its
+/// own quotas, so clients take no space from nodes. Immutable; a change costs O(log n) per claim.
+///
+/// @hidden
+public final class ClientTable {
+    /// The table before the first session.
+    public static final ClientTable EMPTY =
+            new ClientTable(Sessions.NONE, Claims.NONE, Holds.NONE, Quotas.NONE);
+
+    /// Maximum number of sessions.
+    public static final int SESSIONS_MAX = 16_384;
+
+    /// Maximum size of all claims and timed locks, in bytes.
+    public static final int BYTES_MAX = 8 << 20;
+
+    /// One user gets the quotas divided by this.
+    public static final int SHARES = 4;
+
+    static final int OVERHEAD_BYTES = 128;
+
+    private final Sessions sessions;
+    private final Claims claims;
+    private final Holds holds;
+    private final Quotas quotas;
+
+    /// What a user, or all of them, take of the quotas.
+    public record Usage(int sessions, long bytes) {
+        static final Usage NONE = new Usage(0, 0);
+
+        Usage plus(int moreSessions, long moreBytes) {
+            return new Usage(sessions + moreSessions, bytes + moreBytes);
+        }
+    }
+
+    /// The key of every index; an index leaves the parts empty that it does not need.
+    private record Key(String group, String name, long major, long minor)
+            implements Comparable<Key> {
+        static Key ofNumber(long session, long number) {
+            return new Key("", "", session, number);
+        }
+
+        static Key ofPlace(ClientClaim claim) {
+            return new Key(claim.kind(), claim.name(), claim.token(), 0);
+        }
+
+        static Key ofHolder(String name, String holder) {
+            return new Key(name, holder, 0, 0);
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            int order = group.compareTo(other.group);
+            order = order != 0 ? order : name.compareTo(other.name);
+            order = order != 0 ? order : Long.compare(major, other.major);
+            return order != 0 ? order : Long.compare(minor, other.minor);
+        }
+    }
+
+    private record Sessions(
+            SortedTable<Long, ClaimSession> byId, SortedTable<Long, Long> byNonce, long lastId) {
+        static final Sessions NONE = new Sessions(SortedTable.empty(), SortedTable.empty(), 0);
+    }
+
+    private record Claims(
+            SortedTable<Key, ClientClaim> byNumber, SortedTable<Key, ClientClaim> byPlace) {
+        static final Claims NONE = new Claims(SortedTable.empty(), SortedTable.empty());
+    }
+
+    private record Holds(SortedTable<Key, TimedHold> byHolder, SortedTable<Key, TimedHold> byAge) {
+        static final Holds NONE = new Holds(SortedTable.empty(), SortedTable.empty());
+
+        /// The newest of a name comes first.
+        static Key ageOf(TimedHold hold) {
+            return new Key(hold.name(), "", -hold.token(), 0);
+        }
+    }
+
+    private record Quotas(SortedTable<String, Usage> byUser, Usage all) {
+        static final Quotas NONE = new Quotas(SortedTable.empty(), Usage.NONE);
+
+        Usage of(String user) {
+            return Objects.requireNonNullElse(byUser.get(user), Usage.NONE);
+        }
+
+        Quotas plus(String user, int sessions, long bytes) {
+            Usage next = of(user).plus(sessions, bytes);
+            return new Quotas(
+                    next.equals(Usage.NONE) ? byUser.without(user) : byUser.with(user, next),
+                    all.plus(sessions, bytes));
+        }
+    }
+
+    private ClientTable(Sessions sessions, Claims claims, Holds holds, Quotas quotas) {
+        this.sessions = sessions;
+        this.claims = claims;
+        this.holds = holds;
+        this.quotas = quotas;
+    }
+
+    /// A session; null if there is none. It may have expired.
+    public @Nullable ClaimSession session(long id) {
+        return sessions.byId.get(id);
+    }
+
+    /// The session that was opened with a nonce; null if there is none.
+    public @Nullable ClaimSession openedWith(long nonce) {
+        Long id = sessions.byNonce.get(nonce);
+        return id == null ? null : session(id);
+    }
+
+    /// All sessions, by id.
+    public List<ClaimSession> sessions() {
+        return sessions.byId.values();
+    }
+
+    /// The highest id so far. A missing session up to it has ended.
+    public long lastSession() {
+        return sessions.lastId;
+    }
+
+    /// A claim; null if there is none.
+    public @Nullable ClientClaim claim(long session, long number) {
+        return claims.byNumber.get(Key.ofNumber(session, number));
+    }
+
+    /// The claims of a session, by number.
+    public List<ClientClaim> claimsOf(long session) {
+        return claims.byNumber.valuesFrom(
+                Key.ofNumber(session, Long.MIN_VALUE), claim -> claim.session() == session);
+    }
+
+    /// All claims, by session and number.
+    public List<ClientClaim> claims() {
+        return claims.byNumber.values();
+    }
+
+    /// The number of claims.
+    public int claimCount() {
+        return claims.byNumber.size();
+    }
+
+    /// The claims of clients on a name, the oldest first.
+    public List<ClientClaim> queue(String kind, String name) {
+        return claims.byPlace.valuesFrom(
+                new Key(kind, name, Long.MIN_VALUE, 0), claim -> isOn(claim, kind, name));
+    }
+
+    /// The token of the oldest claim of a client on a name; [Long#MAX_VALUE] if there is none.
+    public long firstToken(String kind, String name) {
+        ClientClaim first = claims.byPlace.ceiling(new Key(kind, name, Long.MIN_VALUE, 0));
+        return first != null && isOn(first, kind, name) ? first.token() : Long.MAX_VALUE;
+    }
+
+    private static boolean isOn(ClientClaim claim, String kind, String name) {
+        return claim.kind().equals(kind) && claim.name().equals(name);
+    }
+
+    /// A holder's timed lock; null if there is none. It may have ended.
+    public @Nullable TimedHold hold(String name, String holder) {
+        return holds.byHolder.get(Key.ofHolder(name, holder));
+    }
+
+    /// The newest timed lock of a name; null if there is none. It may have ended.
+    public @Nullable TimedHold newestHold(String name) {
+        TimedHold hold = holds.byAge.ceiling(new Key(name, "", Long.MIN_VALUE, 0));
+        return hold != null && hold.name().equals(name) ? hold : null;
+    }
+
+    /// All timed locks, by name and holder.
+    public List<TimedHold> holds() {
+        return holds.byHolder.values();
+    }
+
+    /// What all users take.
+    public Usage usage() {
+        return quotas.all;
+    }
+
+    /// What one user takes.
+    public Usage usage(String user) {
+        return quotas.of(user);
+    }
+
+    /// A copy with a new or changed session.
+    public ClientTable with(ClaimSession session) {
+        boolean isNew = session(session.id()) == null;
+        return new ClientTable(
+                new Sessions(
+                        sessions.byId.with(session.id(), session),
+                        isNew
+                                ? sessions.byNonce.with(session.nonce(), session.id())
+                                : sessions.byNonce,
+                        Math.max(sessions.lastId, session.id())),
+                claims,
+                holds,
+                isNew ? quotas.plus(session.user(), 1, 0) : quotas);
+    }
+
+    /// A copy in which the ids up to this one are used.
+    public ClientTable withLastSession(long id) {
+        return new ClientTable(
+                new Sessions(sessions.byId, sessions.byNonce, id), claims, holds, quotas);
+    }
+
+    /// A copy without an existing session and its claims.
+    public ClientTable without(ClaimSession session) {
+        ClientTable rest = this;
+        for (ClientClaim claim : claimsOf(session.id())) {
+            rest = rest.without(claim);
+        }
+        return new ClientTable(
+                new Sessions(
+                        sessions.byId.without(session.id()),
+                        sessions.byNonce.without(session.nonce()),
+                        sessions.lastId),
+                rest.claims,
+                holds,
+                rest.quotas.plus(session.user(), -1, 0));
+    }
+
+    /// A copy with a new claim of an existing session.
+    public ClientTable with(ClientClaim claim) {
+        return new ClientTable(
+                sessions,
+                new Claims(
+                        claims.byNumber.with(Key.ofNumber(claim.session(), claim.number()), claim),
+                        claims.byPlace.with(Key.ofPlace(claim), claim)),
+                holds,
+                quotas.plus(userOf(claim), 0, claim.bytes()));
+    }
+
+    /// A copy without an existing claim.
+    public ClientTable without(ClientClaim claim) {
+        return new ClientTable(
+                sessions,
+                new Claims(
+                        claims.byNumber.without(Key.ofNumber(claim.session(), claim.number())),
+                        claims.byPlace.without(Key.ofPlace(claim))),
+                holds,
+                quotas.plus(userOf(claim), 0, -claim.bytes()));
+    }
+
+    private String userOf(ClientClaim claim) {
+        return Objects.requireNonNull(session(claim.session())).user();
+    }
+
+    /// A copy with a new timed lock, or with another end of an existing one.
+    public ClientTable with(TimedHold hold) {
+        boolean isNew = hold(hold.name(), hold.holder()) == null;
+        return new ClientTable(
+                sessions,
+                claims,
+                new Holds(
+                        holds.byHolder.with(Key.ofHolder(hold.name(), hold.holder()), hold),
+                        holds.byAge.with(Holds.ageOf(hold), hold)),
+                isNew ? quotas.plus(hold.user(), 0, hold.bytes()) : quotas);
+    }
+
+    /// A copy without an existing timed lock.
+    public ClientTable without(TimedHold hold) {
+        return new ClientTable(
+                sessions,
+                claims,
+                new Holds(
+                        holds.byHolder.without(Key.ofHolder(hold.name(), hold.holder())),
+                        holds.byAge.without(Holds.ageOf(hold))),
+                quotas.plus(hold.user(), 0, -hold.bytes()));
+    }
+
+    /// Reports the claims that only one of two tables has.
+    void compare(ClientTable other, Consumer<ClientClaim> differing) {
+        claims.byPlace.compare(other.claims.byPlace, differing);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        // the other indexes follow from these; tables of different sizes compare at once
+        return this == other
+                || (other instanceof ClientTable that
+                        && sessions.lastId == that.sessions.lastId
+                        && claims.byNumber.equals(that.claims.byNumber)
+                        && holds.byHolder.equals(that.holds.byHolder)
+                        && sessions.byId.equals(that.sessions.byId));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(sessions.byId, claims.byNumber, holds.byHolder);
+    }
+}

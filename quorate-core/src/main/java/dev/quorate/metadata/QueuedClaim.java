@@ -1,0 +1,68 @@
+package dev.quorate.metadata;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/// A claim of a node or of a client. Both stand in one queue per kind and name, by token.
+///
+/// @param owner a node such as `n2`, or a session such as `shop#17`
+/// @param node the owner, or the node through which a client has made the claim
+/// @param expiresAtMicros log time at which the owner's session ends without a renewal
+/// @hidden
+public record QueuedClaim(
+        long token, String owner, NodeId node, Bytes value, long expiresAtMicros) {
+    /// The kind of locks.
+    public static final String LOCK = "lock";
+
+    /// The kind of elections.
+    public static final String ELECTION = "election";
+
+    /// The kind of announcements.
+    public static final String SERVICE = "service";
+
+    /// The claims on a name, the oldest first.
+    public static List<QueuedClaim> queue(RegistryTable registry, String kind, String name) {
+        List<QueuedClaim> queue = new ArrayList<>();
+        for (RegistryValue value : registry.valuesOf(kind, name)) {
+            NodeBoot owner = value.owner();
+            if (owner != null) {
+                NodeSession session = registry.session(owner.node());
+                queue.add(
+                        new QueuedClaim(
+                                value.createdIndex(),
+                                owner.node().toString(),
+                                owner.node(),
+                                value.content(),
+                                session == null ? 0 : session.expiresAtMicros()));
+            }
+        }
+        for (ClientClaim claim : registry.clients().queue(kind, name)) {
+            ClaimSession session =
+                    Objects.requireNonNull(registry.clients().session(claim.session()));
+            queue.add(
+                    new QueuedClaim(
+                            claim.token(),
+                            session.label(),
+                            claim.via(),
+                            claim.value(),
+                            session.expiresAtMicros()));
+        }
+        queue.sort(Comparator.comparingLong(QueuedClaim::token));
+        return queue;
+    }
+
+    /// The token of the oldest claim on a name; [Long#MAX_VALUE] if there is none.
+    public static long firstToken(RegistryTable registry, String kind, String name) {
+        long first = registry.clients().firstToken(kind, name);
+        for (RegistryValue value : registry.valuesOf(kind, name)) {
+            if (value.owner() != null) {
+                first = Math.min(first, value.createdIndex());
+            }
+        }
+        return first;
+    }
+}

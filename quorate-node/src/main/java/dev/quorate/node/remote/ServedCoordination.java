@@ -1,0 +1,316 @@
+package dev.quorate.node.remote;
+
+import dev.quorate.coordination.CallResult;
+import dev.quorate.coordination.ClaimReply;
+import dev.quorate.coordination.ClaimRequest;
+import dev.quorate.coordination.ClaimServer;
+import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.coordination.CoordinationEffect;
+import dev.quorate.coordination.Coordinator;
+import dev.quorate.coordination.ServedCall;
+import dev.quorate.metadata.ClaimRefusal;
+import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.MetadataQuota;
+import dev.quorate.metadata.QueuedClaim;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.runtime.MetadataPort;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The shell of a node's [ClaimServer]: turns commands into requests, and replies into results and
+/// errors. Thread-safe.
+public final class ServedCoordination implements RemoteCoordination {
+    /// The numbers of one `Q.NEXT`; far below what a recovery skips.
+    private static final long COUNT_MAX = 1_000_000;
+
+    private static final Duration READ = Duration.ofSeconds(1);
+
+    private final MetadataPort zero;
+    private final Numbers numbers;
+    private final MachineDriver<ClaimServer> driver;
+
+    /// The node's sequences.
+    public interface Numbers {
+        /// Begins a call of the node's [Coordinator], without blocking.
+        CompletableFuture<CallResult> take(CoordinationCall.Take take, Duration limit);
+    }
+
+    /// Creates the calls of a node.
+    ///
+    /// @param executor runs the server's steps, never in the calling thread's stack
+    public ServedCoordination(
+            MetadataPort zero,
+            NodeId self,
+            Scheduler scheduler,
+            Executor executor,
+            Numbers numbers) {
+        this.zero = zero;
+        this.numbers = numbers;
+        driver =
+                new MachineDriver<>(
+                        zero,
+                        scheduler,
+                        executor,
+                        own ->
+                                new ClaimServer(
+                                        self,
+                                        own.now(),
+                                        scheduler::randomId,
+                                        effect -> own.send((CoordinationEffect.Propose) effect),
+                                        () -> own.deliver(zero.ask(READ), ClaimServer::confirmed)));
+    }
+
+    @Override
+    public CompletableFuture<OpenedSession> open(RemoteCaller caller, Duration lifetime) {
+        return call(
+                caller,
+                () -> new ClaimRequest.Open(lifetime),
+                reply -> new OpenedSession(done(reply).id(), done(reply).detail()));
+    }
+
+    @Override
+    public CompletableFuture<Long> renew(RemoteCaller caller, long session, boolean isUrgent) {
+        return call(
+                caller,
+                () -> new ClaimRequest.Renew(session, isUrgent),
+                reply -> done(reply).detail());
+    }
+
+    @Override
+    public CompletableFuture<Void> close(RemoteCaller caller, long session) {
+        return withoutResult(caller, () -> new ClaimRequest.Close(session));
+    }
+
+    @Override
+    public CompletableFuture<ClaimState> claim(
+            RemoteCaller caller,
+            long session,
+            long number,
+            ClaimKind kind,
+            String name,
+            String value,
+            Duration wait) {
+        return call(
+                caller,
+                () ->
+                        new ClaimRequest.Claim(
+                                session, number, textOf(kind), name, Bytes.utf8(value), wait),
+                ServedCoordination::state);
+    }
+
+    @Override
+    public CompletableFuture<ClaimState> await(
+            RemoteCaller caller, long session, long number, Duration wait) {
+        return call(
+                caller,
+                () -> new ClaimRequest.Await(session, number, wait),
+                ServedCoordination::state);
+    }
+
+    @Override
+    public CompletableFuture<Void> release(RemoteCaller caller, long session, long number) {
+        return withoutResult(caller, () -> new ClaimRequest.Release(session, number));
+    }
+
+    @Override
+    public CompletableFuture<Claimants> members(
+            ClaimKind kind, String name, long knownVersion, Duration wait) {
+        return call(
+                /* caller= */ null,
+                () -> new ClaimRequest.Members(textOf(kind), name, knownVersion, wait),
+                ServedCoordination::claimants);
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> hold(
+            RemoteCaller caller, String name, String holder, Duration time) {
+        return call(
+                caller,
+                () -> new ClaimRequest.Hold(name, holder, 0, time),
+                ServedCoordination::timedToken);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> keep(
+            RemoteCaller caller, String name, String holder, long number, Duration time) {
+        return call(
+                caller,
+                () -> {
+                    ClientChange.requireNumber(number);
+                    return new ClaimRequest.Hold(name, holder, number, time);
+                },
+                reply -> timedToken(reply).isPresent());
+    }
+
+    @Override
+    public CompletableFuture<Long> next(RemoteCaller caller, String sequence, long count) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        try {
+            var _ =
+                    numbers.take(checkedTake(sequence, count), Coordinator.GRACE)
+                            .thenAccept(taken -> complete(result, () -> first(taken)));
+        } catch (IllegalArgumentException bad) {
+            result.completeExceptionally(RemoteError.malformed(String.valueOf(bad.getMessage())));
+        } catch (RemoteError refusal) {
+            result.completeExceptionally(refusal);
+        }
+        return result;
+    }
+
+    private CoordinationCall.Take checkedTake(String sequence, long count) {
+        if (count > COUNT_MAX) {
+            throw RemoteError.malformed("at most " + COUNT_MAX + " numbers are taken at once");
+        }
+        if (sequence.startsWith("\0")) {
+            throw RemoteError.malformed("the name of a sequence must not begin with U+0000");
+        }
+        int version = zero.view().version();
+        if (version == 0) {
+            throw new RemoteError(RemoteError.Code.TRYAGAIN, "this node is starting");
+        }
+        if (!ClusterFeature.CLIENT_SESSIONS.isIn(version)) {
+            throw errorOf(ClaimServer.unsupported(version));
+        }
+        return new CoordinationCall.Take(sequence, count);
+    }
+
+    private static long first(CallResult taken) {
+        return switch (taken) {
+            case CallResult.Done(long first) -> first;
+            case CallResult.Refused(var outcome) ->
+                    throw outcome.sentence().endsWith(MetadataQuota.SEQUENCES.remedy())
+                            ? new RemoteError(RemoteError.Code.LIMIT, outcome.sentence())
+                            : RemoteError.of(outcome);
+            case CallResult.InDoubt(String sentence) ->
+                    throw new RemoteError(RemoteError.Code.UNKNOWN, sentence);
+            case CallResult.Missed() -> throw new IllegalStateException("numbers are not awaited");
+        };
+    }
+
+    private CompletableFuture<Void> withoutResult(
+            RemoteCaller caller, Supplier<ClaimRequest> request) {
+        CompletableFuture<ClaimReply.Done> asked = call(caller, request, ServedCoordination::done);
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        var _ =
+                asked.whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        result.complete(null);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return GivingUp.on(asked, result);
+    }
+
+    /// @param caller null for a call that belongs to no user
+    /// @param reading throws the [RemoteError] of a reply that is no result
+    private <T> CompletableFuture<T> call(
+            @Nullable RemoteCaller caller,
+            Supplier<ClaimRequest> creation,
+            Function<ClaimReply, T> reading) {
+        ClaimRequest request;
+        try {
+            request = creation.get();
+            if (caller != null) {
+                ClientChange.requireText("a user's name", caller.user());
+            }
+        } catch (IllegalArgumentException bad) {
+            return CompletableFuture.failedFuture(
+                    RemoteError.malformed(String.valueOf(bad.getMessage())));
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        ServedCall call =
+                new ServedCall(
+                        caller == null ? "" : caller.user(),
+                        key -> caller != null && caller.mayWrite(key),
+                        reply -> complete(result, () -> reading.apply(reply)));
+        driver.post(server -> server.start(call, request));
+        var _ =
+                result.whenComplete((_, _) -> {
+                    if (result.isCancelled()) {
+                        driver.post(_ -> call.cancel());
+                    }
+                });
+        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, Supplier<T> value) {
+        try {
+            result.complete(value.get());
+        } catch (RemoteError error) {
+            result.completeExceptionally(error);
+        }
+    }
+
+    private static String textOf(ClaimKind kind) {
+        return switch (kind) {
+            case LOCK -> QueuedClaim.LOCK;
+            case ELECTION -> QueuedClaim.ELECTION;
+            case SERVICE -> QueuedClaim.SERVICE;
+        };
+    }
+
+    private static ClaimReply.Done done(ClaimReply reply) {
+        if (reply instanceof ClaimReply.Done done) {
+            return done;
+        }
+        throw errorOf(reply);
+    }
+
+    private static ClaimState state(ClaimReply reply) {
+        return new ClaimState(done(reply).id(), done(reply).detail() == 1);
+    }
+
+    private static OptionalLong timedToken(ClaimReply reply) {
+        boolean isMissed =
+                reply instanceof ClaimReply.Refused(ClaimRefusal cause, _)
+                        && (cause == ClaimRefusal.HELD || cause == ClaimRefusal.ENDED);
+        return isMissed || done(reply).id() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(done(reply).id());
+    }
+
+    private static Claimants claimants(ClaimReply reply) {
+        if (!(reply instanceof ClaimReply.Queue(long version, List<QueuedClaim> claims))) {
+            throw errorOf(reply);
+        }
+        return new Claimants(
+                version,
+                claims.stream()
+                        .map(one -> new Claimant(one.token(), one.owner(), one.value().toUtf8()))
+                        .toList());
+    }
+
+    private static RemoteError errorOf(ClaimReply reply) {
+        return switch (reply) {
+            case ClaimReply.Refused(ClaimRefusal cause, String sentence) ->
+                    switch (cause) {
+                        case ENDED -> new RemoteError(RemoteError.Code.ENDED, sentence);
+                        case RELEASED -> new RemoteError(RemoteError.Code.RELEASED, sentence);
+                        case NOPERM -> new RemoteError(RemoteError.Code.NOPERM, sentence);
+                        case LIMIT -> new RemoteError(RemoteError.Code.LIMIT, sentence);
+                        case HELD, LATE -> new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
+                        case NUMBER_IN_USE ->
+                                new RemoteError(RemoteError.Code.INVALID, cause + " " + sentence);
+                    };
+            case ClaimReply.Invalid(String kind, String sentence) ->
+                    new RemoteError(RemoteError.Code.INVALID, kind + " " + sentence);
+            case ClaimReply.Unavailable(String sentence) ->
+                    new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
+            case ClaimReply.InDoubt(String sentence) ->
+                    new RemoteError(RemoteError.Code.UNKNOWN, sentence);
+            case ClaimReply.Done _, ClaimReply.Queue _ ->
+                    throw new IllegalStateException("not an error: " + reply);
+        };
+    }
+}

@@ -138,8 +138,8 @@ public sealed interface NodeInput {
 
     /// The state machine has answered.
     ///
-    /// @param at the last entry that the answer includes, if the query had to wait for it
-    ///   ([dev.quorate.api.NotYet]); null for the entry named in the [NodeEffect.Query]
+    /// @param at the last entry that the answer includes, if the lane has applied it after the
+    ///   [NodeEffect.Query] was emitted; null for the entry named there
     /// @param stampMicros log time of that entry
     record Answered(
             long requestId, GroupId group, Bytes result, @Nullable LogPosition at, long stampMicros)

@@ -149,15 +149,19 @@ final class QueryRunner {
             return true;
         }
 
-        // a repeated query sees what was applied meanwhile
+        // a query also sees the entries that the lane has applied since the core sent it
+        boolean isNewer =
+                isRepeated
+                        || (open.applied().index() > query.appliedIndex()
+                                && open.applied().term() > 0);
         QueryContext context =
                 new QueryContext(
-                        isRepeated ? open.applied().index() : query.appliedIndex(),
-                        isRepeated ? open.appliedMicros() : query.appliedMicros(),
+                        isNewer ? open.applied().index() : query.appliedIndex(),
+                        isNewer ? open.appliedMicros() : query.appliedMicros(),
                         wallMicros,
                         query.asOfMicros());
         try {
-            LaneState state = new LaneState(open, query, context, isRepeated);
+            LaneState state = new LaneState(open, query, context, isNewer);
             switch (query.query()) {
                 case GroupQuery.Application(Bytes own) -> askMachine(own, state);
                 case RecordedQuery recorded -> askMachine(recorded.encode(), state);
@@ -215,7 +219,7 @@ final class QueryRunner {
         Query query = state.query();
         OpenMachine open = state.open();
         completions.post(
-                state.isRepeated()
+                state.isNewer()
                         ? new NodeInput.Answered(
                                 query.requestId(),
                                 query.group(),
@@ -225,8 +229,7 @@ final class QueryRunner {
                         : new NodeInput.Answered(query.requestId(), query.group(), answer));
     }
 
-    private record LaneState(
-            OpenMachine open, Query query, QueryContext context, boolean isRepeated)
+    private record LaneState(OpenMachine open, Query query, QueryContext context, boolean isNewer)
             implements GroupState {
         @Override
         public StateMachine machine() {

@@ -109,6 +109,14 @@ class StateMachineWorkerTest {
     }
 
     @Test
+    void aQueryBehindLaterEntriesNamesTheStateThatItWasReadFrom() {
+        process(1, new Open(G1), apply(1), apply(2), query(7, 10 * SECOND));
+
+        assertThat(posted)
+                .contains(new NodeInput.Answered(7, G1, Bytes.utf8("q"), new LogPosition(1, 2), 2));
+    }
+
+    @Test
     void aQueryThatWaitsIsRefusedWhenItsReplicaEnds() {
         machine.answersFrom = 2;
         process(1, new Open(G1), apply(1), query(7, 10 * SECOND));

@@ -1,0 +1,82 @@
+package dev.quorate.node.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.quorate.node.Json;
+import dev.quorate.node.json.ClientJson;
+import dev.quorate.types.Bytes;
+import java.math.BigDecimal;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a node makes of a client's JSON and ids.
+class RemoteInputTest {
+    sealed interface Entry {}
+
+    record Pay(long amount, BigDecimal rate) implements Entry {}
+
+    record Close() implements Entry {}
+
+    record WithClass(List<Class<?>> kinds) {}
+
+    record WithTypeId(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object any) {}
+
+    private static <T> T decode(Class<T> type, String name, String json) {
+        return ClientJson.of(Json.codec(type)).decode(name, Bytes.utf8(json));
+    }
+
+    @Test
+    void theNameSelectsAPermittedClassAndNumbersKeepTheirDigits() {
+        String digits = "0.10000000000000000000001";
+        assertThat(decode(Entry.class, "Pay", "{\"amount\":5,\"rate\":" + digits + "}"))
+                .isEqualTo(new Pay(5, new BigDecimal(digits)));
+        assertThat(decode(Entry.class, "Entry", "{\"type\":\"Close\"}")).isEqualTo(new Close());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "[]",
+                "{\"amount\":5",
+                "{\"amount\":5} 6",
+                "{\"amount\":5,\"amount\":6}",
+                "{\"amount\":5.5}",
+                "{\"amont\":5}",
+                "{\"type\":\"Close\"}"
+            })
+    void anythingButOneExactMessageIsRefused(String json) {
+        assertThatThrownBy(() -> decode(Entry.class, "Pay", json))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> decode(Pay.class, "Pay", json))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aClientCannotNameAClass() {
+        assertThatThrownBy(() ->
+                        decode(WithClass.class, "WithClass", "{\"kinds\":[\"java.lang.String\"]}"))
+                .hasMessageContaining("names a class");
+        assertThatThrownBy(() ->
+                        decode(
+                                WithTypeId.class,
+                                "WithTypeId",
+                                "{\"any\":[\"java.util.ArrayList\",[]]}"))
+                .hasMessageContaining("names a class");
+    }
+
+    @Test
+    void anIdBelongsToItsUser() {
+        long expiry = 1_800_000_000_000_000L;
+        WriteId own = WriteId.of("shop", Bytes.utf8("1"), expiry);
+        assertThat(WriteId.of("shop", Bytes.utf8("1"), expiry)).isEqualTo(own);
+        assertThat(WriteId.of("admin", Bytes.utf8("1"), expiry)).isNotEqualTo(own);
+        assertThat(WriteId.of("sho", Bytes.utf8("p1"), expiry)).isNotEqualTo(own);
+        assertThat(own.requestId().expiresAtMicros()).isEqualTo(expiry);
+    }
+}

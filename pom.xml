@@ -24,6 +24,7 @@
     <module>quorate-storage</module>
     <module>quorate-transport</module>
     <module>quorate-node</module>
+    <module>quorate-listener</module>
     <module>quorate-rows</module>
     <module>quorate-lua</module>
     <module>quorate-kv</module>
@@ -437,6 +438,7 @@
                 <include>dev/quorate/entity/*.java</include>
                 <include>dev/quorate/kv/*.java</include>
                 <include>dev/quorate/lock/*.java</include>
+                <include>dev/quorate/listener/*.java</include>
                 <include>dev/quorate/message/*.java</include>
                 <include>dev/quorate/metadata/*.java</include>
                 <include>dev/quorate/node/*.java</include>

@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-listener</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-lua</artifactId>
     </dependency>
     <dependency>

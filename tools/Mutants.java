@@ -222,9 +222,9 @@ final class Mutants {
         Path home = WORK.resolve(name);
         StringBuilder classPath =
                 new StringBuilder(home.resolve("classes") + ":target/test-classes");
-        // most tests of rows use the commands of Redis
-        boolean isRows = module.equals("quorate-rows");
-        classPath.append(isRows ? ":../quorate-rows/target/test-classes" : "");
+        // most tests of rows and of the listener use the commands of Redis
+        boolean isBelowStore = module.equals("quorate-rows") || module.equals("quorate-listener");
+        classPath.append(isBelowStore ? ":../" + module + "/target/test-classes" : "");
         for (String own : System.getProperty("java.class.path").split(":")) {
             classPath.append(':').append(Path.of(own).toAbsolutePath());
         }
@@ -245,7 +245,7 @@ final class Mutants {
         Path output = home.resolve("output");
         ProcessBuilder process =
                 new ProcessBuilder(command)
-                        .directory(Path.of(isRows ? "quorate-kv" : module).toFile())
+                        .directory(Path.of(isBelowStore ? "quorate-kv" : module).toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         process.environment().put("LC_ALL", "C.UTF-8");

@@ -12,6 +12,7 @@ module dev.quorate.node {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.datatype.jsr310;
     requires com.fasterxml.jackson.module.paramnames;
+    requires jdk.management;
     requires jdk.unsupported;
     requires org.jctools.core;
     requires org.slf4j;
@@ -29,12 +30,15 @@ module dev.quorate.node {
             dev.quorate.entities;
     exports dev.quorate.node.call to
             dev.quorate.entities,
+            dev.quorate.listener,
             dev.quorate.sim;
     exports dev.quorate.node.health to
             com.fasterxml.jackson.databind,
             dev.quorate.admin,
             quorate.app;
     exports dev.quorate.node.memory to
+            dev.quorate.listener,
+            dev.quorate.rows,
             dev.quorate.sim;
     exports dev.quorate.node.peer to
             dev.quorate.admin,
@@ -46,7 +50,7 @@ module dev.quorate.node {
             dev.quorate.rows,
             quorate.app;
     exports dev.quorate.node.remote to
-            dev.quorate.kv,
+            dev.quorate.listener,
             dev.quorate.sim;
     exports dev.quorate.node.transaction to
             dev.quorate.entities,

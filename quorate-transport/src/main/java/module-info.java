@@ -20,6 +20,6 @@ module dev.quorate.transport {
     exports dev.quorate.transport.enrolment to
             dev.quorate.node;
     exports dev.quorate.transport.link to
-            dev.quorate.kv,
+            dev.quorate.listener,
             dev.quorate.node;
 }

@@ -1,6 +1,8 @@
 package dev.quorate.app;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.listener.server.ListenerSettings;
+import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import java.util.ArrayList;
@@ -18,14 +20,10 @@ public final class CompanionSettings {
     ///
     /// @throws CommandFailure if a listener would run without it
     static void requireGuards(QuorateConfig config) {
-        if (isAnySet(config, REDIS)) {
-            if (isSet(config, SettingKey.REDIS_TLS_CERT)
-                    != isSet(config, SettingKey.REDIS_TLS_KEY)) {
-                throw new CommandFailure(
-                        "Set both redis.tls-cert and redis.tls-key, or none of them for plain"
-                                + " TCP.");
-            }
-            require(config, SettingKey.REDIS_TLS_CLIENT_CA, SettingKey.REDIS_TLS_CERT);
+        try {
+            ListenerSettings.requireGuards(config);
+        } catch (ConfigRefused refused) {
+            throw new CommandFailure(String.valueOf(refused.getMessage()));
         }
         if (isSet(config, SettingKey.ADMIN_LISTEN)) {
             require(config, SettingKey.ADMIN_CERTIFICATE, SettingKey.ADMIN_TLS);

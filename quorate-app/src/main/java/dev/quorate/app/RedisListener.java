@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.storage.SystemError;
@@ -25,14 +25,14 @@ final class RedisListener implements AutoCloseable {
     private static final Duration LEADING_WAIT = Duration.ofSeconds(5);
 
     private final Quorate quorate;
-    private final KvServerOptions options;
+    private final ListenerOptions options;
     private final Thread opener;
     private final CompletableFuture<String> failed = new CompletableFuture<>();
     private @Nullable KvServer server;
     private boolean closed;
     private long leadingSinceNanos = System.nanoTime();
 
-    private RedisListener(Quorate quorate, KvServerOptions options) {
+    private RedisListener(Quorate quorate, ListenerOptions options) {
         this.quorate = quorate;
         this.options = options;
         opener = Thread.ofPlatform().daemon().name("quorate-redis-start").unstarted(this::open);
@@ -41,8 +41,8 @@ final class RedisListener implements AutoCloseable {
     /// Starts a thread that waits for the node and then starts the listener.
     ///
     /// @throws IOException if an address is in use
-    static RedisListener begin(Quorate quorate, KvServerOptions options) throws IOException {
-        for (KvServerOptions.Listener address : options.listeners()) {
+    static RedisListener begin(Quorate quorate, ListenerOptions options) throws IOException {
+        for (ListenerOptions.Listener address : options.listeners()) {
             requireFree(new InetSocketAddress(address.host(), address.port()));
         }
         RedisListener listener = new RedisListener(quorate, options);

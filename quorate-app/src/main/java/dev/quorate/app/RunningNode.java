@@ -10,19 +10,14 @@ import dev.quorate.app.cluster.MemoryPlan;
 import dev.quorate.app.systemd.SystemdNotifier;
 import dev.quorate.app.tracing.TraceExporter;
 import dev.quorate.kv.KvStateMachines;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.client.SettingStore;
-import dev.quorate.kv.client.TlsFiles;
-import dev.quorate.kv.client.UserStore;
 import dev.quorate.kv.engine.EngineFailure;
-import dev.quorate.kv.route.CommandOrder;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.server.ListenerSettings;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import java.io.IOException;
@@ -31,10 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -59,7 +51,6 @@ public final class RunningNode implements AutoCloseable {
         CompanionSettings.warnings(config)
                 .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
         PrivateFiles.protect(config);
-        String announced = AnnouncedAddress.redis(config.doors());
         NodeMemory memory = NodeMemory.of(config);
         memory.log();
         try {
@@ -67,7 +58,7 @@ public final class RunningNode implements AutoCloseable {
             parts.push(machines);
             quorate = Quorate.start(config, machines);
             parts.push(quorate);
-            redis = redis(config, announced);
+            redis = redis(config);
             admin = admin(config, machines, memory);
         } catch (IOException | RuntimeException e) {
             close();
@@ -100,7 +91,8 @@ public final class RunningNode implements AutoCloseable {
         MemoryPlan.check(config, HostMachine.of(config.directory()));
         CompanionSettings.requireGuards(config);
         AnnouncedAddress.redis(config.doors());
-        redisListeners(config.doors());
+        ListenerSettings.listeners(config.doors())
+                .forEach(one -> address(one.host() + ":" + one.port()));
         if (!config.doors().admin().isEmpty()) {
             address(config.doors().admin());
         }
@@ -122,33 +114,11 @@ public final class RunningNode implements AutoCloseable {
                 : KvStateMachines.rocks(data, memory.plan().storeBytes());
     }
 
-    private @Nullable RedisListener redis(QuorateConfig config, String announced)
-            throws IOException {
-        KvServerOptions.Listener[] listeners = redisListeners(config.doors());
-        if (listeners.length == 0) {
+    private @Nullable RedisListener redis(QuorateConfig config) throws IOException {
+        if (ListenerSettings.listeners(config.doors()).isEmpty()) {
             return null;
         }
-        UserStore.Unconfirmed unconfirmed =
-                config.text(SettingKey.REDIS_UNCONFIRMED_USERS).equals("last-known")
-                        ? UserStore.Unconfirmed.LAST_KNOWN
-                        : UserStore.Unconfirmed.REFUSE;
-        KvServerOptions options =
-                KvServerOptions.of(listeners)
-                        .withUsers(UserStore.of(quorate.settings(), unconfirmed))
-                        .withSettings(SettingStore.of(quorate.settings()))
-                        .withSentinelName(config.text(SettingKey.REDIS_SENTINEL_NAME))
-                        .withReads(config.doors().reads())
-                        .withReadOnly(config.doors().readOnly())
-                        .withOrder(
-                                CommandOrder.valueOf(
-                                        config.text(SettingKey.REDIS_ORDER)
-                                                .toUpperCase(Locale.ROOT)))
-                        .withPassword(PasswordFile.read(config))
-                        .withAnnounced(announced)
-                        .withConnectionsMax(config.doors().redisClientsMax())
-                        .withSlowLog(
-                                config.doors().slowLog().threshold(),
-                                config.doors().slowLog().length());
+        ListenerOptions options = ListenerSettings.options(quorate);
         QuorateConfig.TracingSettings tracing = config.doors().tracing();
         if (!tracing.endpoint().isEmpty()) {
             traces =
@@ -161,27 +131,11 @@ public final class RunningNode implements AutoCloseable {
             parts.push(traces);
             options = options.withTracer(traces);
         }
-        TlsFiles tls = tls(config);
-        RedisListener listener =
-                RedisListener.begin(quorate, tls == null ? options : options.withTls(tls));
+        RedisListener listener = RedisListener.begin(quorate, options);
         parts.push(listener);
         // pushed last, so it runs first: no group should be led here when the Redis listener closes
         parts.push(quorate::drain);
         return listener;
-    }
-
-    private static @Nullable TlsFiles tls(QuorateConfig config) throws IOException {
-        QuorateConfig.RedisTls files = config.doors().redisTls();
-
-        if (files.certificate().isEmpty()) {
-            return null;
-        }
-        return TlsFiles.load(
-                config.directory().resolve(files.certificate()),
-                config.directory().resolve(files.key()),
-                files.clientAuthority().isEmpty()
-                        ? null
-                        : config.directory().resolve(files.clientAuthority()));
     }
 
     private @Nullable NodeAdmin admin(
@@ -212,22 +166,6 @@ public final class RunningNode implements AutoCloseable {
         return files.listen().isEmpty()
                 ? null
                 : AdminTlsFiles.listener(address(files.listen()), config.directory(), files);
-    }
-
-    private static KvServerOptions.Listener[] redisListeners(QuorateConfig.Doors doors) {
-        List<KvServerOptions.Listener> listeners = new ArrayList<>();
-        add(ListenerRole.CLUSTER, doors.redis(), listeners);
-        add(ListenerRole.PLAIN, doors.redisPlain(), listeners);
-        add(ListenerRole.REPLICA, doors.redisReplica(), listeners);
-        return listeners.toArray(KvServerOptions.Listener[]::new);
-    }
-
-    private static void add(
-            ListenerRole role, String configured, List<KvServerOptions.Listener> listeners) {
-        if (!configured.isEmpty()) {
-            InetSocketAddress bind = address(configured);
-            listeners.add(new KvServerOptions.Listener(role, bind.getHostString(), bind.getPort()));
-        }
     }
 
     private static InetSocketAddress address(String text) {

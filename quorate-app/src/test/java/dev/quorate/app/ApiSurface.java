@@ -22,6 +22,7 @@ final class ApiSurface {
                     "entity",
                     "entities",
                     "lock",
+                    "listener",
                     "message",
                     "types",
                     "service",

@@ -35,7 +35,7 @@ class ArchitectureTest {
 
     /// From the lowest to the highest; each may use those before it, except for the cases below.
     private static final List<String> MODULES =
-            List.of("storage", "transport", "node", "admin", "kv", "entities", "app");
+            List.of("storage", "transport", "node", "admin", "listener", "kv", "entities", "app");
 
     /// Packages of the values that the API passes: metadata, and results of replica checks.
     private static final Set<String> VALUE_PACKAGES =
@@ -195,6 +195,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void theListenerNeedsNoLua() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.quorate.listener..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.quorate.lua..")
+                .check(ALL);
+    }
+
+    @Test
     void storageAndTransportAreIndependent() {
         noClasses()
                 .that()
@@ -215,6 +226,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(
                         "dev.quorate.transport..",
                         "dev.quorate.node.runtime..",
+                        "dev.quorate.listener..",
                         "dev.quorate.kv..",
                         "dev.quorate.app..")
                 .check(ALL);
@@ -330,7 +342,15 @@ class ArchitectureTest {
     private static String descriptors() throws IOException {
         StringBuilder text = new StringBuilder();
         for (String module :
-                List.of("messages", "core", "storage", "transport", "node", "admin", "sim")) {
+                List.of(
+                        "messages",
+                        "core",
+                        "storage",
+                        "transport",
+                        "node",
+                        "admin",
+                        "listener",
+                        "sim")) {
             text.append(
                     Files.readString(
                             Path.of("../quorate-" + module, "src/main/java/module-info.java")));

@@ -1,8 +1,8 @@
 package dev.quorate.app;
 
-import dev.quorate.kv.handler.CommandTable;
+import dev.quorate.kv.handler.StoreTable;
 import dev.quorate.kv.keyspace.Work;
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Limits;
 import java.io.IOException;
@@ -18,7 +18,7 @@ class CompatibilityPageTest {
 
     @Test
     void pageListsAllCommands() throws IOException {
-        List<CommandSpec> specs = new ArrayList<>(CommandTable.ALL.all());
+        List<CommandSpec> specs = new ArrayList<>(StoreTable.ALL.all());
         specs.sort(
                 Comparator.comparing((CommandSpec spec) -> spec.group().text())
                         .thenComparing(CommandSpec::name));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
@@ -63,7 +63,7 @@ class EntityClientsTest {
     @Test
     void messagesBatchesAndWatchesWork(@TempDir Path directory) throws IOException {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(PURSE));
-                KvServer listener = KvServer.start(node, KvServerOptions.at("127.0.0.1", 0));
+                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
                 Jedis client = new Jedis("127.0.0.1", listener.address().getPort(), 20_000)) {
             String position =
                     call(client, "Q.READ purse a Coins {} WITHPOSITION")
@@ -81,13 +81,13 @@ class EntityClientsTest {
                             call(
                                     client,
                                     "Q.BATCH 3 WRITE purse a Fill {\"coins\":-2} WRITE purse b Fill"
-                                        + " {\"coins\":2} READ purse a Coins {}"))
+                                            + " {\"coins\":2} READ purse a Coins {}"))
                     .isEqualTo("[3, 2, 3]");
             assertThat(
                             call(
                                     client,
                                     "Q.BATCH 2 WRITE purse b Fill {\"coins\":9} WRITE purse a Fill"
-                                        + " {\"coins\":-9}"))
+                                            + " {\"coins\":-9}"))
                     .startsWith("-REFUSED Lacks {\"coins\":6,");
             assertThat(call(client, "Q.READ purse b Fill {\"coins\":1}"))
                     .startsWith("-INVALID UNKNOWN_MESSAGE ");

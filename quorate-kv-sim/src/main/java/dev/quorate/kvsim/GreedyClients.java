@@ -3,8 +3,8 @@ package dev.quorate.kvsim;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput;
 import dev.quorate.gather.QueryLimits;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.CommandOrder;
+import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.node.ClusterView;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.SimCluster;
@@ -68,7 +68,7 @@ final class GreedyClients extends PlainPortStore {
     }
 
     @Override
-    KvServerOptions options() {
+    ListenerOptions options() {
         return super.options()
                 .withClientBytesMax(MEMORY_BYTES)
                 .withOrder(random.pick(List.of(CommandOrder.values())));

@@ -1,6 +1,6 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.topology.ListenerRole;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.CommandOrder;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.server.ClientInitializer;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
@@ -28,7 +28,7 @@ abstract class PlainPortStore extends SimProgram {
             new StoreMachine.Sizes(200_000, 1_000, BurstClients.KEPT_BYTES);
 
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
-    private final Map<NodeId, ClientRegistry> registries = new HashMap<>();
+    private final Map<NodeId, StoreClients> registries = new HashMap<>();
     private final List<PlainClient> clients = new ArrayList<>();
 
     PlainPortStore(SimCluster cluster) {
@@ -100,14 +100,14 @@ abstract class PlainPortStore extends SimProgram {
     }
 
     /// The options of a node's listener.
-    KvServerOptions options() {
+    ListenerOptions options() {
         return RespChannel.options(ListenerRole.PLAIN).withOrder(CommandOrder.CONNECTION);
     }
 
     @Override
     void prepare(StoreProcess process) {
-        KvServerOptions options = options();
-        ClientRegistry registry = new ClientRegistry(process.node, options);
+        ListenerOptions options = options();
+        StoreClients registry = new StoreClients(process.node, options);
         registries.put(process.id, registry);
         listeners.put(process, RespChannel.listener(process.node, options, registry));
     }

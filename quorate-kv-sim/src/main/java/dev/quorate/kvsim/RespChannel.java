@@ -1,11 +1,12 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.handler.CommandDispatcher;
-import dev.quorate.kv.route.CommandOrder;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.server.ShardCommands;
+import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.server.ClientInitializer;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.types.Limits;
 import dev.quorate.types.VShardId;
@@ -45,8 +46,8 @@ final class RespChannel {
     }
 
     /// Options with which each write of one slot is a log entry.
-    static KvServerOptions options(ListenerRole role) {
-        return KvServerOptions.of(new KvServerOptions.Listener(role, "node", 1))
+    static ListenerOptions options(ListenerRole role) {
+        return ListenerOptions.of(new ListenerOptions.Listener(role, "node", 1))
                 .withOrder(CommandOrder.VSHARD)
                 // entries name this limit, and the oracle compares them across cluster versions
                 .withBytesMax(Limits.REQUEST_BYTES_MAX, Limits.SMALL_VALUE_BYTES_MAX)
@@ -54,21 +55,20 @@ final class RespChannel {
     }
 
     /// One of several listeners of a node, with these options.
-    static ClientInitializer listener(Cluster node, ListenerRole role, ClientRegistry clients) {
+    static ClientInitializer listener(Cluster node, ListenerRole role, StoreClients clients) {
         return listener(node, options(role), clients);
     }
 
     /// The only listener of a node.
-    static ClientInitializer listener(Cluster node, KvServerOptions options) {
-        return listener(node, options, new ClientRegistry(node, options));
+    static ClientInitializer listener(Cluster node, ListenerOptions options) {
+        return listener(node, options, new StoreClients(node, options));
     }
 
     /// A listener with these options and clients.
-    static ClientInitializer listener(
-            Cluster node, KvServerOptions options, ClientRegistry clients) {
+    static ClientInitializer listener(Cluster node, ListenerOptions options, StoreClients clients) {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, clients, options.listeners().getFirst());
-        return new ClientInitializer(() -> dispatcher);
+        return ShardCommands.listener(dispatcher);
     }
 
     /// Selects a database; the reply is dropped.

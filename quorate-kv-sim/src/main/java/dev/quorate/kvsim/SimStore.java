@@ -2,8 +2,8 @@ package dev.quorate.kvsim;
 
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.KeyCount;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;

@@ -1,9 +1,9 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.gather.QueryLimits;
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.server.ClientInitializer;
+import dev.quorate.kv.client.StoreClients;
+import dev.quorate.listener.server.ClientInitializer;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.sim.SimCluster;
@@ -24,7 +24,7 @@ final class StoreProcess extends SimScheduler {
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
 
-    private @Nullable ClientRegistry clients;
+    private @Nullable StoreClients clients;
 
     /// @param afterStep lets connections continue after a timer or a reply
     StoreProcess(SimCluster cluster, NodeId id, Runnable afterStep) {
@@ -47,9 +47,9 @@ final class StoreProcess extends SimScheduler {
     }
 
     /// All listeners share it, as in a server.
-    private ClientRegistry clients() {
+    private StoreClients clients() {
         if (clients == null) {
-            clients = new ClientRegistry(node, RespChannel.options(ListenerRole.PLAIN));
+            clients = new StoreClients(node, RespChannel.options(ListenerRole.PLAIN));
         }
         return clients;
     }

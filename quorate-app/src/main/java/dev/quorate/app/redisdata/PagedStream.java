@@ -5,7 +5,6 @@ import static dev.quorate.app.redisdata.Replies.number;
 import static dev.quorate.app.redisdata.Replies.property;
 import static dev.quorate.kv.rdb.ValueCommands.words;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.RdbValue.Consumer;
 import dev.quorate.kv.rdb.RdbValue.Entries;
@@ -13,6 +12,7 @@ import dev.quorate.kv.rdb.RdbValue.Entry;
 import dev.quorate.kv.rdb.RdbValue.EntryId;
 import dev.quorate.kv.rdb.RdbValue.Group;
 import dev.quorate.kv.rdb.RdbValue.Pending;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.quorate.app.redisdata;
 
 import static dev.quorate.kv.rdb.ValueCommands.words;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbValue;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.ValueCommands;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

@@ -2,7 +2,9 @@ package dev.quorate.kv.client;
 
 import dev.quorate.kv.pubsub.KeyspaceEvents;
 import dev.quorate.kv.pubsub.PubSub;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.client.SettingBroadcast;
+import dev.quorate.listener.client.SettingStore;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.Scheduler;
 import java.util.concurrent.CompletableFuture;

@@ -6,15 +6,18 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.request.AccessRules;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.request.RequestSize;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.client.TransactionQueue;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.RequestSize;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Limits;
@@ -31,7 +34,7 @@ import java.util.stream.IntStream;
 /// The commands of a client between `MULTI` and `EXEC`, and the keys that it watches. With keys of
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
 /// loop only, which waits for the answer to `WATCH`.
-public final class QueuedTransaction {
+public final class QueuedTransaction implements TransactionQueue {
     /// Largest size of the arguments of a transaction before cluster version 4.
     private static final long SHORT_BYTES_MAX = 1 << 20;
 
@@ -69,12 +72,13 @@ public final class QueuedTransaction {
     private record Queued(
             CommandSpec spec, List<Bytes> request, Plan plan, UnaryOperator<Reply> mapping) {}
 
+    @Override
     public boolean isOpen() {
         return isOpen;
     }
 
     /// `MULTI`.
-    public Plan begin(ClientSession session) throws RefusedException {
+    public Plan begin(StoreSession session) throws RefusedException {
         if (isOpen) {
             throw RefusedException.because("ERR MULTI calls can not be nested");
         }
@@ -85,26 +89,27 @@ public final class QueuedTransaction {
 
     /// A command with this name was refused. If it was a `WATCH`, the next `EXEC` replies nil,
     /// since clients that pipeline do not look at the error.
+    @Override
     public void refused(Bytes name) {
         if (!isOpen && isNamed(name, "watch")) {
             watched.expect();
         }
     }
 
-    /// A command was refused: `EXEC` will execute nothing.
+    @Override
     public void abort() {
         isAborted = true;
         steps.clear();
         size = RequestSize.NONE;
     }
 
-    /// Estimated memory of the queued commands and watched keys, with a further request.
+    @Override
     public long memoryBytes(RequestSize further) {
         RequestSize all = size.plus(watchedSize).plus(further);
         return all.bytes() + ARGUMENT_BYTES * all.arguments();
     }
 
-    /// Whether a request with this name is kept until the transaction ends.
+    @Override
     public boolean keeps(Bytes name) {
         return isOpen
                 ? !isNamed(name, "exec") && !isNamed(name, "discard")
@@ -117,7 +122,7 @@ public final class QueuedTransaction {
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
     public Plan add(
-            ClientSession session,
+            StoreSession session,
             CommandSpec spec,
             List<Bytes> request,
             Plan command,
@@ -131,7 +136,7 @@ public final class QueuedTransaction {
         if (command instanceof Plan.Answer) {
             return new Plan.Answer(QUEUED);
         }
-        Plan.OnShard one = onShard(command);
+        ShardPlan.OnShard one = onShard(command);
         boolean spansSlots = route.spansSlots();
         boolean hasKeys = spansSlots ? !spec.keys(request).isEmpty() : spec.hasKeys();
         if (!spansSlots && hasKeys && slot != NO_SLOT && slot != one.slot()) {
@@ -160,7 +165,7 @@ public final class QueuedTransaction {
         size.requireMemory();
     }
 
-    /// The size of the commands that the last request has executed, if that was `EXEC`.
+    @Override
     public RequestSize takeExecuted() {
         RequestSize taken = executed;
         executed = RequestSize.NONE;
@@ -213,15 +218,15 @@ public final class QueuedTransaction {
         };
     }
 
-    private static Plan.OnShard onShard(Plan command) throws RefusedException {
-        if (command instanceof Plan.OnShard one) {
+    private static ShardPlan.OnShard onShard(Plan command) throws RefusedException {
+        if (command instanceof ShardPlan.OnShard one) {
             return one;
         }
         throw RefusedException.because("ERR this command is not allowed in a transaction");
     }
 
     /// `EXEC`.
-    public Plan execute(ClientSession session, Users users, AccessRules rules, ShardRoute route)
+    public Plan execute(StoreSession session, Users users, AccessRules rules, ShardRoute route)
             throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
@@ -265,7 +270,7 @@ public final class QueuedTransaction {
     /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
     /// error, and the others are executed.
     private static Plan planAllowed(
-            ClientSession session,
+            StoreSession session,
             Users users,
             AccessRules rules,
             ShardRoute route,
@@ -303,10 +308,12 @@ public final class QueuedTransaction {
             return new Plan.Answer(withKnown(Reply.list(), known));
         }
         Step all = new Step.Change(new KvWrite.Transaction(seen, allowed));
-        Plan.OnShard write = spansSlots ? Plan.overAnySlots(target, all) : Plan.of(target, all);
+        ShardPlan.OnShard write =
+                spansSlots ? ShardPlan.overAnySlots(target, all) : ShardPlan.of(target, all);
         return known.isEmpty()
                 ? write
-                : new Plan.Split(List.of(write), replies -> withKnown(replies.getFirst(), known));
+                : new ShardPlan.Split(
+                        List.of(write), replies -> withKnown(replies.getFirst(), known));
     }
 
     private static Reply noLongerAllowed(RefusedException refused) throws RefusedException {
@@ -336,7 +343,7 @@ public final class QueuedTransaction {
     }
 
     /// `DISCARD`.
-    public Plan discard(ClientSession session) throws RefusedException {
+    public Plan discard(StoreSession session) throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR DISCARD without MULTI");
         }

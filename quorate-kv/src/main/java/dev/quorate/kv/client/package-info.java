@@ -1,4 +1,4 @@
-/// The state of clients: sessions, users, memory and statistics.
+/// What the store adds to the state of clients: transactions, subscriptions and scripts.
 @NullMarked
 package dev.quorate.kv.client;
 

@@ -1,5 +1,6 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.Collections;

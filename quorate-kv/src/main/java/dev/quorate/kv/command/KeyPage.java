@@ -1,6 +1,7 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

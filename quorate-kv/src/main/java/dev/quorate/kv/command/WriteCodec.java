@@ -14,6 +14,7 @@ import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.kv.transfer.RowWrites;
+import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

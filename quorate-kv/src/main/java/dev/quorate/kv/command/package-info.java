@@ -1,5 +1,5 @@
 /// Operations on the key–value state and their encodings: writes go through the log, queries do
-/// not, and both are answered with a [dev.quorate.kv.command.Reply].
+/// not, and both are answered with a [dev.quorate.listener.resp.Reply].
 ///
 /// Start with [dev.quorate.kv.command.KvWrite] and [dev.quorate.kv.command.KvQuery]. Depends on
 /// `types` only.

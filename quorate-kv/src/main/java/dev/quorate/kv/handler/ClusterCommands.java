@@ -1,11 +1,11 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.route.Topology;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.listener.topology.Topology;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.QueuedTransaction;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.client.StoreSession;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 
@@ -17,10 +17,7 @@ interface CommandPlanner {
 
     /// A request of a client.
     record Call(
-            CommandDispatcher server,
-            ClientSession session,
-            CommandSpec spec,
-            List<Bytes> request) {
+            CommandDispatcher server, StoreSession session, CommandSpec spec, List<Bytes> request) {
         QueuedTransaction transaction() {
             return session.transaction();
         }

@@ -1,17 +1,17 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.command.Decimal;
-import dev.quorate.kv.command.Glob;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.pubsub.KeyspaceEvents;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Glob;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Scheduler;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
@@ -27,10 +27,10 @@ final class ConfigCommands {
     private static final long REPLY_BYTES = 1 << 10;
 
     private final Map<String, String> settings = new TreeMap<>();
-    private final ClientRegistry clients;
+    private final StoreClients clients;
 
     ConfigCommands(
-            KvServerOptions options, ClientRegistry clients, KvServerOptions.Listener listener) {
+            ListenerOptions options, StoreClients clients, ListenerOptions.Listener listener) {
         this.clients = clients;
         settings.put("appendonly", "yes");
         settings.put("bind", listener.host());

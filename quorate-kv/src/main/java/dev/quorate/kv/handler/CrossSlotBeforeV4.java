@@ -1,16 +1,17 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.DumpedValue;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -82,18 +83,19 @@ final class CrossSlotBeforeV4 {
             int vshard = KeySlot.vshardOf(keys.get(i).toByteArray()).value();
             positions.computeIfAbsent(vshard, _ -> new ArrayList<>()).add(i);
         }
-        List<Plan.OnShard> parts = new ArrayList<>();
+        List<ShardPlan.OnShard> parts = new ArrayList<>();
         for (Map.Entry<Integer, List<Integer>> own : positions.entrySet()) {
             List<Bytes> words = new ArrayList<>(request.subList(0, 1));
             for (int key : own.getValue()) {
                 words.addAll(request.subList(1 + key * step, 1 + (key + 1) * step));
             }
-            parts.add(Plan.of(own.getKey() * KeySlot.PER_VSHARD, requests.step(spec, words)));
+            parts.add(ShardPlan.of(own.getKey() * KeySlot.PER_VSHARD, requests.step(spec, words)));
         }
         if (parts.size() == 1) {
             return parts.getFirst();
         }
-        return new Plan.Split(parts, replies -> join.of(List.copyOf(positions.values()), replies));
+        return new ShardPlan.Split(
+                parts, replies -> join.of(List.copyOf(positions.values()), replies));
     }
 
     private static Reply sum(List<Reply> replies) {

@@ -3,13 +3,14 @@ package dev.quorate.kv.handler;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.List;
@@ -30,7 +31,7 @@ final class DataCommands {
         if (spec.group() == CommandGroup.PUBSUB) {
             DataCall message = inOneSlot.call(spec, request);
             return isQueued
-                    ? new Plan.Write(message.slot(), new KvWrite.Call(message))
+                    ? new ShardPlan.Write(message.slot(), new KvWrite.Call(message))
                     : call.server().pubSub().publish(spec, message);
         }
         if (spec.name().equals("dump") && !ClusterFeature.KEY_DUMPS.isIn(route.version())) {
@@ -48,13 +49,13 @@ final class DataCommands {
         int slot = requests.firstSlot(keys);
         KvWrite.Step step = requests.step(spec, request);
         if (isQueued) {
-            return Plan.of(slot, step);
+            return ShardPlan.of(slot, step);
         }
         boolean maySpan = spansSlots && (keys.size() > 1 || spec.patternOption(request) != null);
         if (maySpan) {
             call.server().rulesOf(call.session()).checkPatterns(spec, request);
         }
         return WaitingCommand.plan(
-                call, maySpan ? Plan.overAnySlots(slot, step) : Plan.of(slot, step));
+                call, maySpan ? ShardPlan.overAnySlots(slot, step) : ShardPlan.of(slot, step));
     }
 }

@@ -1,24 +1,22 @@
 package dev.quorate.kv.handler;
 
 import static dev.quorate.kv.handler.CommandPlanner.replying;
-import static dev.quorate.kv.request.CommandFlag.FAST;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
 
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.DatabaseNames;
-import dev.quorate.kv.request.InTransaction;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.handler.ConnectionCommands;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +27,8 @@ final class DatabaseCommands {
     /// The definitions of these commands.
     static final List<CommandDefinition<CommandPlanner>> COMMANDS =
             List.of(
-                    new CommandFamily<CommandPlanner>(CommandGroup.CONNECTION)
-                            .command("select", 2, LOADING, STALE, FAST)
-                            .inTransaction(InTransaction.QUEUED)
-                            .doc("1.0.0", "O(1)", "Chooses the database.")
-                            .differs("See [databases](#databases).")
-                            .runs(replying(DatabaseCommands::select)),
+                    new CommandDefinition<CommandPlanner>(
+                            ConnectionCommands.SELECT.spec(), replying(DatabaseCommands::select)),
                     new CommandFamily<CommandPlanner>(CommandGroup.GENERIC)
                             .write("move", 3, NOSCRIPT, FAST)
                             .key(1)

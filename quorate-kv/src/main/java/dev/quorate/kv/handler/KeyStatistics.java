@@ -1,8 +1,8 @@
 package dev.quorate.kv.handler;
 
 import dev.quorate.kv.command.DatabaseSizes;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.route.ShardRoute;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Scheduler;
 import java.util.concurrent.CompletableFuture;
 

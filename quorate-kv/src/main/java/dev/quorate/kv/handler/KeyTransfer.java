@@ -1,24 +1,24 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.request.CommandFlag.DENYOOM;
+import static dev.quorate.listener.request.CommandFlag.DENYOOM;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.InTransaction;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.DumpedValue;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.InTransaction;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;

@@ -1,30 +1,33 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.LOADING;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.client.ClientSession;
+import dev.quorate.kv.client.StoreClients;
+import dev.quorate.kv.client.StoreSession;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.kv.pubsub.SubscriberNodes;
 import dev.quorate.kv.pubsub.Topic;
-import dev.quorate.kv.request.ChannelUse;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.InTransaction;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.ChannelUse;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.InTransaction;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.RequestSize;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.List;
@@ -84,11 +87,11 @@ final class PubSubCommands {
     private static final long LISTING_BYTES = 64 << 10;
     private static final Bytes ALL = Bytes.utf8("*");
 
-    private final ClientRegistry clients;
+    private final StoreClients clients;
     private final PubSub pubSub;
     private final ShardRoute route;
 
-    PubSubCommands(ClientRegistry clients, ShardRoute route) {
+    PubSubCommands(StoreClients clients, ShardRoute route) {
         this.clients = clients;
         this.pubSub = clients.pubSub();
         this.route = route;
@@ -97,25 +100,25 @@ final class PubSubCommands {
     /// Plans a message. A shard channel counts as a key.
     Plan publish(CommandSpec spec, DataCall message) {
         Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
-        Plan.Write write = new Plan.Write(message.slot(), new KvWrite.Call(message));
+        ShardPlan.Write write = new ShardPlan.Write(message.slot(), new KvWrite.Call(message));
         // from version 4 on, the connection counts the receivers while it waits for the delivery
         return ClusterFeature.CLUSTER_PUB_SUB.isIn(route.version())
                 ? write
-                : new Plan.Split(
+                : new ShardPlan.Split(
                         List.of(write),
                         _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
     }
 
     private static List<Bytes> names(Call call) throws RefusedException {
         List<Bytes> names = List.copyOf(call.request().subList(1, call.request().size()));
-        DataRequests.checkChannels(names);
+        RequestSize.checkChannels(names);
         return names;
     }
 
     /// Changes of subscriptions are confirmed by messages, not by a reply.
     private Plan subscribe(Call call, Topic topic) throws RefusedException {
         List<Bytes> names = names(call);
-        ClientSession session = call.session();
+        StoreSession session = call.session();
         Subscriber subscriber = session.subscriber();
         Reply moved =
                 topic == Topic.SHARD_CHANNEL ? route.redirection(DataRequests.slotOf(names)) : null;
@@ -169,7 +172,7 @@ final class PubSubCommands {
         if (patterns.size() > 1) {
             throw RefusedException.syntax();
         }
-        DataRequests.checkChannels(patterns);
+        RequestSize.checkChannels(patterns);
         return asking(
                 new SubscriberNodes.Subscriptions(
                         topic, List.of(), patterns.isEmpty() ? ALL : patterns.getFirst()),

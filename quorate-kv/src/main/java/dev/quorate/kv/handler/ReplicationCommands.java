@@ -1,23 +1,23 @@
 package dev.quorate.kv.handler;
 
 import static dev.quorate.kv.handler.CommandPlanner.replying;
-import static dev.quorate.kv.request.CommandFlag.FAST;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.LOADING;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 
-import dev.quorate.kv.command.Decimal;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.InTransaction;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.HostPort;
-import dev.quorate.kv.route.ListenerRole;
-import dev.quorate.kv.route.Topology;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.InTransaction;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.HostPort;
+import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.listener.topology.Topology;
 import dev.quorate.node.ClusterView;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

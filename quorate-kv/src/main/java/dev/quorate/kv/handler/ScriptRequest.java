@@ -2,13 +2,13 @@ package dev.quorate.kv.handler;
 
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.List;
@@ -32,12 +32,12 @@ record ScriptRequest(
     private static final int SHORT_TEXT_BYTES = 64;
 
     /// Plans the call of a script that may never be called again, so no vShard keeps it.
-    Plan.OnShard once(CompiledScript script) throws RefusedException {
+    ShardPlan.OnShard once(CompiledScript script) throws RefusedException {
         return plan(script, ScriptCall.ScriptMode.TEXT);
     }
 
     /// Plans the call of a script that the node had already.
-    Plan.OnShard repeated(CompiledScript script) throws RefusedException {
+    ShardPlan.OnShard repeated(CompiledScript script) throws RefusedException {
         int length = script.text().length();
         boolean isKept =
                 !isReadOnly && length > SHORT_TEXT_BYTES && length <= ScriptCall.KEPT_BYTES_MAX;
@@ -47,7 +47,7 @@ record ScriptRequest(
     /// Runs a script on the plain port, as a transaction if it uses other slots. The future never
     /// fails.
     CompletableFuture<Reply> execute(CompiledScript script) {
-        Plan.OnShard plan;
+        ShardPlan.OnShard plan;
         try {
             plan = repeated(script);
         } catch (RefusedException refused) {
@@ -56,13 +56,14 @@ record ScriptRequest(
         return route.execute(plan)
                 .thenCompose(reply ->
                         reply instanceof Reply.OtherSlots
-                                        || (plan instanceof Plan.Read
+                                        || (plan instanceof ShardPlan.Read
                                                 && reply instanceof Reply.Failure)
-                                ? route.execute(new Plan.Across(SlotRequest.of(slot, plan.step())))
+                                ? route.execute(
+                                        new ShardPlan.Across(SlotRequest.of(slot, plan.step())))
                                 : CompletableFuture.completedFuture(reply));
     }
 
-    private Plan.OnShard plan(CompiledScript script, ScriptCall.ScriptMode mode)
+    private ShardPlan.OnShard plan(CompiledScript script, ScriptCall.ScriptMode mode)
             throws RefusedException {
         if (isReadOnly && script.hasHeader() && !script.isReadOnly() && script.failure() == null) {
             throw RefusedException.because(
@@ -91,6 +92,6 @@ record ScriptRequest(
                 isReadOnly
                         ? new KvWrite.Step.Ask(new KvQuery.RunScript(call))
                         : new KvWrite.Step.Change(new KvWrite.RunScript(call));
-        return route.spansSlots() ? Plan.overAnySlots(slot, step) : Plan.of(slot, step);
+        return route.spansSlots() ? ShardPlan.overAnySlots(slot, step) : ShardPlan.of(slot, step);
     }
 }

@@ -1,29 +1,30 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.SKIP_MONITOR;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.listener.request.CommandFlag.SKIP_MONITOR;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 
-import dev.quorate.kv.client.ClientSession;
 import dev.quorate.kv.client.QueuedTransaction;
 import dev.quorate.kv.client.ScriptCache;
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.route.KeyspaceScope;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -177,7 +178,7 @@ final class ScriptingCommands {
             return null; // it fails like a call of a known script
         }
         QueuedTransaction transaction = client.transaction();
-        Plan sameSlot = new Plan.Write(planned.slot(), new KvWrite.Delete(List.of()));
+        Plan sameSlot = new ShardPlan.Write(planned.slot(), new KvWrite.Delete(List.of()));
         transaction.add(client.session(), client.spec(), request, sameSlot, server.route());
         CompletableFuture<Plan> call = transaction.replaceLast();
         return exclusive(

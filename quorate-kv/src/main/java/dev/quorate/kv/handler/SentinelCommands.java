@@ -1,23 +1,23 @@
 package dev.quorate.kv.handler;
 
 import static dev.quorate.kv.handler.CommandPlanner.replying;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.LOADING;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 
-import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.pubsub.PubSub;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.HostPort;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.route.SentinelView;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.HostPort;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.types.Bytes;
@@ -51,16 +51,16 @@ final class SentinelCommands {
 
     private final Cluster cluster;
     private final PubSub pubSub;
-    private final KvServerOptions.Listener listener;
+    private final ListenerOptions.Listener listener;
     private final boolean isNamed;
     private final String name;
     private @Nullable HostPort lastMaster;
 
     SentinelCommands(
             Cluster cluster,
-            KvServerOptions options,
+            ListenerOptions options,
             PubSub pubSub,
-            KvServerOptions.Listener listener) {
+            ListenerOptions.Listener listener) {
         this.cluster = cluster;
         this.pubSub = pubSub;
         this.listener = listener;

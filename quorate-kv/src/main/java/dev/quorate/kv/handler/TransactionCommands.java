@@ -1,18 +1,18 @@
 package dev.quorate.kv.handler;
 
-import static dev.quorate.kv.request.CommandFlag.FAST;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.NOSCRIPT;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.LOADING;
+import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.InTransaction;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.InTransaction;
+import dev.quorate.listener.request.RefusedException;
 import java.util.List;
 
 /// The commands that begin, guard and end a [dev.quorate.kv.client.QueuedTransaction].

@@ -1,21 +1,22 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.client.Permit;
-import dev.quorate.kv.client.Users;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandPlanner.Call;
-import dev.quorate.kv.request.Blocking;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.request.StreamReading;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.type.Elements;
+import dev.quorate.listener.client.Permit;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.request.Blocking;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.StreamReading;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class WaitingCommand {
 
     private WaitingCommand(
             CommandSpec spec,
-            Plan.OnShard plan,
+            ShardPlan.OnShard plan,
             @Nullable StreamReading reading,
             long timeoutNanos,
             CommandDispatcher server,
@@ -86,7 +87,7 @@ final class WaitingCommand {
         this.spec = spec;
         this.slot = plan.slot();
         this.call = Objects.requireNonNull(StepKeys.callOf(plan.step()));
-        this.isAcross = plan instanceof Plan.Across;
+        this.isAcross = plan instanceof ShardPlan.Across;
         this.reading = reading;
         this.timeoutNanos = timeoutNanos;
         this.route = server.route();
@@ -97,7 +98,7 @@ final class WaitingCommand {
     /// Plans a command, which may be one that waits.
     ///
     /// @param plan executes it without waiting
-    static Plan plan(Call call, Plan.OnShard plan) throws RefusedException {
+    static Plan plan(Call call, ShardPlan.OnShard plan) throws RefusedException {
         CommandSpec spec = call.spec();
         List<Bytes> request = call.request();
         if (!spec.has(CommandFlag.BLOCKING)) {
@@ -201,8 +202,8 @@ final class WaitingCommand {
                         ? new KvWrite.Step.Ask(new KvQuery.Call(executed))
                         : new KvWrite.Step.Change(new KvWrite.Call(executed));
         return isAcross
-                ? untilAnswer(route.execute(Plan.overAnySlots(executed.slot(), step)))
-                : route.execute(Plan.of(slot, step));
+                ? untilAnswer(route.execute(ShardPlan.overAnySlots(executed.slot(), step)))
+                : route.execute(ShardPlan.of(slot, step));
     }
 
     /// Withdraws a request when the client has gone.

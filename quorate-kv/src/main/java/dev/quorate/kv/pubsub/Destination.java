@@ -2,11 +2,11 @@ package dev.quorate.kv.pubsub;
 
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.quorate.kv.pubsub;
 
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.keyspace.KeyEvent;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import java.nio.charset.StandardCharsets;

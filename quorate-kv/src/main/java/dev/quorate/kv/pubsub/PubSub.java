@@ -1,10 +1,10 @@
 package dev.quorate.kv.pubsub;
 
-import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.PublishedMessage;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.AccessRules;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.resp.Glob;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.service.Change;

@@ -1,9 +1,9 @@
 package dev.quorate.kv.pubsub;
 
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.AccessRules;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.EnumMap;

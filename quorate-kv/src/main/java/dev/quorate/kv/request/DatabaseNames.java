@@ -1,8 +1,11 @@
 package dev.quorate.kv.request;
 
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.command.Decimal;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.quorate.kv.request;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Bound;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
 import java.util.List;
 

@@ -1,7 +1,8 @@
 package dev.quorate.kv.request;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Expiry;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,9 @@
 package dev.quorate.kv.request;
 
-import static dev.quorate.kv.request.CommandFlag.DENYOOM;
-import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.DENYOOM;
+import static dev.quorate.listener.request.CommandFlag.FAST;
 import static dev.quorate.types.ClusterVersion.V2;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvQuery.FieldForm;
 import dev.quorate.kv.command.KvQuery.HashForm;
@@ -15,6 +14,11 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Step.Ask;
 import dev.quorate.kv.command.KvWrite.Step.Change;
 import dev.quorate.kv.request.Translation.Input;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import java.util.List;

@@ -4,6 +4,8 @@ import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Answer;
 import dev.quorate.kv.command.KvWrite.Condition;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

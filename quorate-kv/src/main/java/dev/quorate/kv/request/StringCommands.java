@@ -1,7 +1,7 @@
 package dev.quorate.kv.request;
 
-import static dev.quorate.kv.request.CommandFlag.DENYOOM;
-import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.DENYOOM;
+import static dev.quorate.listener.request.CommandFlag.FAST;
 import static dev.quorate.types.ClusterVersion.V1;
 import static dev.quorate.types.ClusterVersion.V2;
 
@@ -15,6 +15,12 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Step.Ask;
 import dev.quorate.kv.command.KvWrite.Step.Change;
 import dev.quorate.kv.request.Translation.Input;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandTip;
+import dev.quorate.listener.request.KeySpec;
+import dev.quorate.listener.request.RefusedException;
 import java.util.List;
 
 /// Commands on whole strings and on the existence and expiry of keys.

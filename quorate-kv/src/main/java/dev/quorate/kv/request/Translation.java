@@ -1,7 +1,9 @@
 package dev.quorate.kv.request;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvWrite.Step;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
 import java.util.List;
 

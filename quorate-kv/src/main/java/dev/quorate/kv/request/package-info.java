@@ -1,7 +1,4 @@
-/// Definitions of commands, the rules of users, and the translation of requests into typed writes
-/// and queries.
-///
-/// Start with [dev.quorate.kv.request.CommandSpec]. Uses `command`.
+/// Translates requests into typed writes and queries. Uses `command`.
 @NullMarked
 package dev.quorate.kv.request;
 

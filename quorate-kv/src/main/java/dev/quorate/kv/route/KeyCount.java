@@ -3,7 +3,7 @@ package dev.quorate.kv.route;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;

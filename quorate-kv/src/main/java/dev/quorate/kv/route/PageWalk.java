@@ -1,7 +1,7 @@
 package dev.quorate.kv.route;
 
 import dev.quorate.kv.command.KeyPage;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.concurrent.CompletableFuture;

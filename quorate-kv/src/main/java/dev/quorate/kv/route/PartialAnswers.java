@@ -1,6 +1,6 @@
 package dev.quorate.kv.route;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Limits;
 import java.util.ArrayDeque;
@@ -22,7 +22,7 @@ public final class PartialAnswers {
     private static final Reply TOO_LARGE =
             new Reply.Failure("ERR reply exceeds " + BYTES_MAX + " bytes");
 
-    private final Plan.Split plan;
+    private final ShardPlan.Split plan;
     private final long valueBytesMax;
     private final List<Reply> replies;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -40,7 +40,7 @@ public final class PartialAnswers {
             CompletableFuture<Reply> answer) {}
 
     /// @param valueBytesMax size of the largest allowed value
-    public PartialAnswers(Plan.Split plan, long valueBytesMax) {
+    public PartialAnswers(ShardPlan.Split plan, long valueBytesMax) {
         this.plan = plan;
         this.valueBytesMax = valueBytesMax;
         this.missing = plan.parts().size();
@@ -123,7 +123,7 @@ public final class PartialAnswers {
                     ? TOO_LARGE
                     : plan.join().apply(replies);
         }
-        boolean writes = plan.parts().getFirst() instanceof Plan.Write;
+        boolean writes = plan.parts().getFirst() instanceof ShardPlan.Write;
         if (!writes || failures.size() == replies.size()) {
             return failures.stream()
                     .filter(failure -> Reply.Unserved.Cause.UNKNOWN.explains(failure))

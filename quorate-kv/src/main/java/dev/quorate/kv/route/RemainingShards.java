@@ -1,7 +1,7 @@
 package dev.quorate.kv.route;
 
 import dev.quorate.gather.OutstandingShards;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package dev.quorate.kv.route;
 
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyLimit;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -12,11 +12,11 @@ import java.util.List;
 /// each.
 public sealed interface RequestForm {
     /// A read of one group, whose reply may be [Reply.TooLarge].
-    record Query(Plan.Read plan, boolean allowReplica, ReplyLimit limit, Duration time)
+    record Query(ShardPlan.Read plan, boolean allowReplica, ReplyLimit limit, Duration time)
             implements RequestForm {}
 
     /// A read that has reserved memory for a large request or reply.
-    record LargeQuery(Plan.Read plan, boolean allowReplica) implements RequestForm {}
+    record LargeQuery(ShardPlan.Read plan, boolean allowReplica) implements RequestForm {}
 
     /// The five forms of a write (`docs/ARCHITECTURE.md`).
     sealed interface Write extends RequestForm {}
@@ -50,11 +50,11 @@ public sealed interface RequestForm {
     record SharedTransaction(List<SlotRequest> requests, Duration time) implements Write {}
 
     /// One command whose arguments or reply exceed an entry, as a transaction of its own.
-    record LargeTransaction(Plan.OnShard plan) implements Write {}
+    record LargeTransaction(ShardPlan.OnShard plan) implements Write {}
 
     /// The form of a command that has reserved memory for a large request or reply.
-    static RequestForm large(Plan.OnShard plan, boolean allowReplica) {
-        return plan instanceof Plan.Read read
+    static RequestForm large(ShardPlan.OnShard plan, boolean allowReplica) {
+        return plan instanceof ShardPlan.Read read
                 ? new LargeQuery(read, allowReplica)
                 : new LargeTransaction(plan);
     }

@@ -1,7 +1,7 @@
 package dev.quorate.kv.route;
 
 import dev.quorate.kv.command.KeyPage;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 

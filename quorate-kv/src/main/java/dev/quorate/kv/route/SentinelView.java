@@ -1,5 +1,6 @@
 package dev.quorate.kv.route;
 
+import dev.quorate.listener.topology.HostPort;
 import dev.quorate.node.ClusterView;
 import dev.quorate.types.NodeId;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.quorate.kv.route;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -10,9 +10,7 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.QueryCodec;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.keyspace.Receivers;
 import dev.quorate.kv.state.DataRequests;
@@ -22,6 +20,10 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyLimit;
+import dev.quorate.listener.topology.HostPort;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
@@ -151,11 +153,11 @@ public final class ShardRoute {
     }
 
     /// The error of a command that may add data while disks are full; otherwise null.
-    public @Nullable Reply growthRefusal(Plan.OnShard plan) {
+    public @Nullable Reply growthRefusal(ShardPlan.OnShard plan) {
         String refusal = null;
-        if (plan instanceof Plan.Write) {
+        if (plan instanceof ShardPlan.Write) {
             refusal = cluster.growthRefusal(KeySlot.vshardOfSlot(plan.slot()));
-        } else if (plan instanceof Plan.Across(SlotRequest request)) {
+        } else if (plan instanceof ShardPlan.Across(SlotRequest request)) {
             refusal = cluster.growthRefusal(KeySlot.vshardOfSlot(request.slot()));
             for (VShardId vshard : request.slots().vshards()) {
                 refusal = refusal == null ? cluster.growthRefusal(vshard) : refusal;
@@ -167,14 +169,14 @@ public final class ShardRoute {
     }
 
     /// Executes a command of any size on the leaders. The future never fails.
-    public CompletableFuture<Reply> execute(Plan.OnShard plan) {
+    public CompletableFuture<Reply> execute(ShardPlan.OnShard plan) {
         Reply full = growthRefusal(plan);
         return full == null
                 ? execute(plan, /* allowReplica= */ false)
                 : CompletableFuture.completedFuture(full);
     }
 
-    private CompletableFuture<Reply> execute(Plan.OnShard plan, boolean allowReplica) {
+    private CompletableFuture<Reply> execute(ShardPlan.OnShard plan, boolean allowReplica) {
         CompletableFuture<Reply> small =
                 send(formOf(plan, allowReplica, ReplyLimit.NONE, deadline), _ -> {}, () -> {});
         return GivingUp.on(
@@ -187,12 +189,12 @@ public final class ShardRoute {
 
     /// The form of a small command that is sent alone.
     public RequestForm formOf(
-            Plan.OnShard plan, boolean allowReplica, ReplyLimit limit, Duration time) {
+            ShardPlan.OnShard plan, boolean allowReplica, ReplyLimit limit, Duration time) {
         return switch (plan) {
-            case Plan.Write(int slot, KvWrite write) ->
+            case ShardPlan.Write(int slot, KvWrite write) ->
                     inSessionIfForwarded(new RequestForm.Entry(slot, write, limit));
-            case Plan.Read read -> new RequestForm.Query(read, allowReplica, limit, time);
-            case Plan.Across(SlotRequest request) ->
+            case ShardPlan.Read read -> new RequestForm.Query(read, allowReplica, limit, time);
+            case ShardPlan.Across(SlotRequest request) ->
                     new RequestForm.SharedTransaction(List.of(request.within(limit)), time);
         };
     }
@@ -232,9 +234,10 @@ public final class ShardRoute {
                             write -> submit(entry, write, /* inSession= */ true, times, published));
             case RequestForm.SharedTransaction shared ->
                     transact(shared.requests(), shared.time(), published);
-            case RequestForm.LargeTransaction(Plan.OnShard plan) -> transactLarge(plan, published);
+            case RequestForm.LargeTransaction(ShardPlan.OnShard plan) ->
+                    transactLarge(plan, published);
             case RequestForm.Query query -> readSmall(query);
-            case RequestForm.LargeQuery(Plan.Read plan, boolean allowReplica) -> {
+            case RequestForm.LargeQuery(ShardPlan.Read plan, boolean allowReplica) -> {
                 Bytes encoded = QueryCodec.encode(plan.query());
                 yield encoded.length() <= Limits.COMMAND_BYTES_MAX
                         ? read(plan.slot(), encoded, allowReplica, longerThan(deadline))
@@ -243,8 +246,8 @@ public final class ShardRoute {
         };
     }
 
-    private CompletableFuture<Reply> transactLarge(Plan.OnShard plan, Runnable published) {
-        boolean isAnywhere = plan instanceof Plan.Write(_, KvWrite write) && isMessage(write);
+    private CompletableFuture<Reply> transactLarge(ShardPlan.OnShard plan, Runnable published) {
+        boolean isAnywhere = plan instanceof ShardPlan.Write(_, KvWrite write) && isMessage(write);
         Reply redirection = isAnywhere ? null : redirection(plan.slot());
         if (redirection != null) {
             return CompletableFuture.completedFuture(redirection);
@@ -254,7 +257,7 @@ public final class ShardRoute {
                     new Reply.Failure("ERR BY and GET options of SORT need the port redis.plain"));
         }
         SlotRequest request =
-                plan instanceof Plan.Across(SlotRequest across)
+                plan instanceof ShardPlan.Across(SlotRequest across)
                         ? across
                         : SlotRequest.of(plan.slot(), plan.step());
         return replyOf(
@@ -301,7 +304,7 @@ public final class ShardRoute {
 
     /// Replicates a write of any size. The future never fails.
     public CompletableFuture<Reply> write(int slot, KvWrite write) {
-        return execute(new Plan.Write(slot, write));
+        return execute(new ShardPlan.Write(slot, write));
     }
 
     /// Sends scripts by their digests first, and again with their texts if the group lacks one.
@@ -373,7 +376,7 @@ public final class ShardRoute {
     ///
     /// @param allowReplica whether a replica on this node may answer if it is not the leader
     public CompletableFuture<Reply> read(int slot, KvQuery query, boolean allowReplica) {
-        return execute(new Plan.Read(slot, query), allowReplica);
+        return execute(new ShardPlan.Read(slot, query), allowReplica);
     }
 
     private CompletableFuture<Reply> readSmall(RequestForm.Query form) {

@@ -1,7 +1,7 @@
 package dev.quorate.kv.script;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.lua.library.LuaGlobals;
 import dev.quorate.lua.syntax.LuaSyntaxError;
 import dev.quorate.lua.vm.LuaCode;

@@ -1,6 +1,6 @@
 package dev.quorate.kv.script;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.lua.vm.LuaArguments;
 import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.lua.vm.LuaError;

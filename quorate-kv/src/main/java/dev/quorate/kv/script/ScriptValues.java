@@ -2,7 +2,7 @@ package dev.quorate.kv.script;
 
 import static dev.quorate.lua.vm.LuaValues.NIL;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.lua.vm.LuaError;
 import dev.quorate.lua.vm.LuaMachine;

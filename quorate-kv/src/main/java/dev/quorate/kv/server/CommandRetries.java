@@ -1,7 +1,7 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Scheduler;
 import dev.quorate.types.Backoff;
 import dev.quorate.types.GroupId;

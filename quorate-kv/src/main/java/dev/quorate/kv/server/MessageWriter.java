@@ -1,10 +1,10 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.ClientMemory;
-import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.client.StoreSession;
 import dev.quorate.kv.pubsub.Subscriber;
-import dev.quorate.kv.resp.ReplyWriter;
+import dev.quorate.listener.client.ClientMemory;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.List;
@@ -27,13 +27,13 @@ final class MessageWriter {
 
     private static final int WRITE_BYTES = 64 * 1024;
 
-    private final ClientSession session;
+    private final StoreSession session;
     private final ClientMemory memory;
     private long unreadBytes;
     private long readBytes;
     private boolean isWatching;
 
-    MessageWriter(ClientSession session, ClientMemory memory) {
+    MessageWriter(StoreSession session, ClientMemory memory) {
         this.session = session;
         this.memory = memory;
     }

@@ -1,10 +1,10 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Backpressure;
 import dev.quorate.kv.pubsub.Destination;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;

@@ -1,25 +1,25 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.ClientMemory;
-import dev.quorate.kv.client.LargeReservation;
-import dev.quorate.kv.client.LiveCounters;
-import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.handler.CommandDispatcher;
-import dev.quorate.kv.request.RequestSize;
-import dev.quorate.kv.route.CommandOrder;
 import dev.quorate.kv.route.PartialAnswers;
-import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.RequestForm;
 import dev.quorate.kv.route.ShardOrder;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.listener.client.ClientMemory;
+import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.LargeReservation;
+import dev.quorate.listener.client.LiveCounters;
+import dev.quorate.listener.client.PendingAnswer;
+import dev.quorate.listener.request.RequestSize;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -53,7 +53,7 @@ final class QueuedCommand implements ShardOrder.Command {
     private final boolean isWrite;
     private final boolean hasScript;
     private final boolean isOrdered;
-    private Plan.OnShard plan;
+    private ShardPlan.OnShard plan;
     private boolean wasRefused;
     private Room room;
 
@@ -75,7 +75,7 @@ final class QueuedCommand implements ShardOrder.Command {
     QueuedCommand(
             CommandDispatcher dispatcher,
             CommandRetries retries,
-            Plan.OnShard plan,
+            ShardPlan.OnShard plan,
             PendingAnswer request,
             boolean allowReplica,
             @Nullable PartialAnswers answers,
@@ -93,9 +93,9 @@ final class QueuedCommand implements ShardOrder.Command {
         wasLimited = !request.limit().isNone();
         room = request.large() == null ? Room.FIRST : Room.LARGE;
         isWrite =
-                plan instanceof Plan.Across
+                plan instanceof ShardPlan.Across
                         ? !StepKeys.isReadOnly(plan.step())
-                        : plan instanceof Plan.Write;
+                        : plan instanceof ShardPlan.Write;
         ScriptReach.Use use =
                 route.spansSlots() ? route.scripts().of(plan.step()) : ScriptReach.Use.NO_SCRIPT;
         hasScript = use != ScriptReach.Use.NO_SCRIPT;
@@ -122,7 +122,7 @@ final class QueuedCommand implements ShardOrder.Command {
         return request;
     }
 
-    Plan.OnShard plan() {
+    ShardPlan.OnShard plan() {
         return plan;
     }
 
@@ -155,7 +155,7 @@ final class QueuedCommand implements ShardOrder.Command {
 
     /// The vShards of its keys. It may be ordered with commands on more [#vshards].
     List<Integer> usedVShards() {
-        if (!(plan instanceof Plan.Across(SlotRequest across))) {
+        if (!(plan instanceof ShardPlan.Across(SlotRequest across))) {
             return List.of(plan.slot() / KeySlot.PER_VSHARD);
         }
         return StepKeys.hasPatterns(across.step())
@@ -167,7 +167,7 @@ final class QueuedCommand implements ShardOrder.Command {
     /// disks have no room for the command. Such a command joins no other one, which would fail with
     /// it.
     @Nullable Reply authorize() {
-        plan = request.withCurrentRights(plan);
+        plan = ScriptRights.current(request.permit(), plan);
         Reply revoked = request.revoked();
         return revoked == null ? route.growthRefusal(plan) : revoked;
     }
@@ -182,9 +182,9 @@ final class QueuedCommand implements ShardOrder.Command {
     /// Sends a `PUBLISH` to the group of another command's slot, so that both can share an entry.
     /// Any group can deliver a message. Other commands stay as they are.
     void publishIn(int slot) {
-        if (plan instanceof Plan.Write(_, KvWrite.Call write) && ShardRoute.isMessage(write)) {
+        if (plan instanceof ShardPlan.Write(_, KvWrite.Call write) && ShardRoute.isMessage(write)) {
             plan =
-                    new Plan.Write(
+                    new ShardPlan.Write(
                             slot,
                             new KvWrite.Call(
                                     new DataCall(
@@ -200,15 +200,15 @@ final class QueuedCommand implements ShardOrder.Command {
         if (isScriptInOneSlot() && route.scripts().of(plan.step()) == ScriptReach.Use.UNDECLARED) {
             widen();
         }
-        return plan instanceof Plan.Across(SlotRequest across) ? across : null;
+        return plan instanceof ShardPlan.Across(SlotRequest across) ? across : null;
     }
 
     private boolean isScriptInOneSlot() {
-        return hasScript && !(plan instanceof Plan.Across);
+        return hasScript && !(plan instanceof ShardPlan.Across);
     }
 
     private void widen() {
-        plan = new Plan.Across(SlotRequest.of(plan.slot(), plan.step()));
+        plan = new ShardPlan.Across(SlotRequest.of(plan.slot(), plan.step()));
     }
 
     /// It is sent in a batch, whose limit may be lower than its own.
@@ -304,7 +304,7 @@ final class QueuedCommand implements ShardOrder.Command {
     boolean accepts(Reply reply) {
         if (isScriptInOneSlot()) {
             if (reply instanceof Reply.OtherSlots
-                    || (plan instanceof Plan.Read && reply instanceof Reply.Failure)) {
+                    || (plan instanceof ShardPlan.Read && reply instanceof Reply.Failure)) {
                 widen();
                 return false;
             }

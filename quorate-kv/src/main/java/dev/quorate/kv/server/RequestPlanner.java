@@ -1,11 +1,11 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.route.OrderedRequest;
-import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.RequestForm;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.listener.resp.ReplyLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -64,7 +64,7 @@ final class RequestPlanner {
 
     private static OrderedRequest.Waiting describe(QueuedCommand command) {
         int entry = OrderedRequest.Waiting.NO_ENTRY;
-        if (command.transaction() == null && command.plan() instanceof Plan.Write write) {
+        if (command.transaction() == null && command.plan() instanceof ShardPlan.Write write) {
             entry =
                     ShardRoute.isMessage(write.write())
                             ? OrderedRequest.Waiting.MESSAGE
@@ -84,7 +84,7 @@ final class RequestPlanner {
         int count = 0;
         for (QueuedCommand next : waiting) {
             if (next.transaction() != null
-                    || !(next.plan() instanceof Plan.Write write)
+                    || !(next.plan() instanceof ShardPlan.Write write)
                     || !batch.add(write, next.request())) {
                 break;
             }

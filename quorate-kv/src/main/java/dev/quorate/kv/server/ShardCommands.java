@@ -1,18 +1,23 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.ClientMemory;
-import dev.quorate.kv.client.LargeReservation;
-import dev.quorate.kv.client.PendingAnswer;
-import dev.quorate.kv.command.Reply;
+import dev.quorate.kv.client.StoreSession;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Destination;
 import dev.quorate.kv.route.PartialAnswers;
-import dev.quorate.kv.route.Plan;
 import dev.quorate.kv.route.RequestForm;
 import dev.quorate.kv.route.ShardOrder;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.server.RequestPlanner.Planned;
+import dev.quorate.listener.client.ClientMemory;
+import dev.quorate.listener.client.LargeReservation;
+import dev.quorate.listener.client.PendingAnswer;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.server.ClientInitializer;
+import dev.quorate.listener.server.CommandExecutor;
 import dev.quorate.node.WriteTimes;
+import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,13 +27,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one connection on the cluster. [ShardOrder] decides which commands may
 /// be sent, [RequestPlanner] in which form, [PublisherThrottle] how fast, and [CommandRetries]
 /// whether again. Owned by the connection's event loop.
-final class ShardCommands {
+public final class ShardCommands implements CommandExecutor {
     private final CommandDispatcher dispatcher;
+    private final StoreSession session;
+    private final MessageWriter messages;
     private final ShardRoute route;
     private final Executor loop;
     private final Function<ClientMemory, LargeReservation> reservations;
@@ -37,9 +43,19 @@ final class ShardCommands {
     private final CommandRetries retries;
     private boolean isRetryPlanned;
 
+    /// Serves the clients of a listener of the store.
+    public static ClientInitializer listener(CommandDispatcher dispatcher) {
+        // the dispatcher has created the session
+        return new ClientInitializer(
+                dispatcher,
+                (session, loop, reservations) ->
+                        new ShardCommands(dispatcher, (StoreSession) session, loop, reservations));
+    }
+
     /// @param loop runs a task on the event loop, and [#start] after it
-    ShardCommands(
+    private ShardCommands(
             CommandDispatcher dispatcher,
+            StoreSession session,
             Executor loop,
             Function<ClientMemory, LargeReservation> reservations) {
         this.reservations = reservations;
@@ -48,27 +64,38 @@ final class ShardCommands {
         this.loop = loop;
         planner = new RequestPlanner(route);
         retries = new CommandRetries(dispatcher, loop);
+        this.session = session;
+        messages = new MessageWriter(session, dispatcher.memory());
+        session.subscriber().onMessage(() -> loop.execute(() -> {}));
+    }
+
+    @Override
+    public void add(Plan.Delegated plan, PendingAnswer request) {
+        switch ((ShardPlan) plan) {
+            case ShardPlan.OnShard command -> add(command, request, session.isReadOnly());
+            case ShardPlan.Split split -> add(split, request, session.isReadOnly());
+        }
     }
 
     /// Queues a request.
-    void add(Plan.OnShard plan, PendingAnswer request, boolean allowReplica) {
+    private void add(ShardPlan.OnShard plan, PendingAnswer request, boolean allowReplica) {
         order.enter(new QueuedCommand(dispatcher, retries, plan, request, allowReplica, null, 0));
     }
 
     /// Queues a request for several vShards.
-    void add(Plan.Split split, PendingAnswer request, boolean allowReplica) {
+    private void add(ShardPlan.Split split, PendingAnswer request, boolean allowReplica) {
         PartialAnswers answers =
                 new PartialAnswers(split, dispatcher.options().smallValueBytesMax());
         for (int part = 0; part < split.parts().size(); part++) {
-            Plan.OnShard plan = split.parts().get(part);
+            ShardPlan.OnShard plan = split.parts().get(part);
             order.enter(
                     new QueuedCommand(
                             dispatcher, retries, plan, request, allowReplica, answers, part));
         }
     }
 
-    /// Sends the queued commands that need not wait.
-    void start() {
+    @Override
+    public void start() {
         order.start();
         if (order.isRefusing() && !isRetryPlanned) {
             isRetryPlanned = true;
@@ -135,7 +162,10 @@ final class ShardCommands {
                 sent.whenComplete((reply, failure) ->
                         throttle.release(receivers ->
                                 loop.execute(() ->
-                                        ended(request, orUnknown(reply, failure), receivers))));
+                                        ended(
+                                                request,
+                                                PendingAnswer.orUnknown(reply, failure),
+                                                receivers))));
     }
 
     private void ended(Planned request, Reply reply, Map<Destination, Long> receivers) {
@@ -181,39 +211,25 @@ final class ShardCommands {
         return replied;
     }
 
-    /// Runs a request while no other one is in flight.
-    ///
-    /// @param ended runs when the request has its reply
-    void runAlone(Plan.Exclusive plan, PendingAnswer request, Runnable ended) {
-        attempt(plan, request, Long.MAX_VALUE, ended);
+    @Override
+    public boolean retries(Reply reply, long refusedNanos, Runnable again) {
+        Reply.Unserved refusal = retries.refusalIn(reply);
+        boolean isRetried = refusal != null && refusedNanos < dispatcher.retryNanos(refusal);
+        if (isRetried) {
+            retries.later(again);
+        }
+        return isRetried;
     }
 
-    /// @param refusedAtNanos age of the request at its first refusal
-    private void attempt(
-            Plan.Exclusive plan, PendingAnswer request, long refusedAtNanos, Runnable ended) {
-        // a planned WATCH must take effect, or its EXEC would run unguarded
-        Reply revoked = request.command().equals("watch") ? null : request.revoked();
-        CompletableFuture<Reply> sent =
-                revoked == null ? plan.action().get() : CompletableFuture.completedFuture(revoked);
-        request.underWay(sent, plan.isRead());
-        Consumer<Reply> replied =
-                reply -> {
-                    Reply.Unserved refusal = retries.refusalIn(reply);
-                    long sinceNanos = Math.min(refusedAtNanos, request.ageNanos());
-                    if (refusal != null
-                            && request.ageNanos() - sinceNanos < dispatcher.retryNanos(refusal)) {
-                        retries.later(() -> attempt(plan, request, sinceNanos, ended));
-                    } else {
-                        request.answer(reply);
-                        ended.run();
-                    }
-                };
-        var _ =
-                sent.whenComplete((reply, failure) ->
-                        loop.execute(() -> replied.accept(orUnknown(reply, failure))));
+    @Override
+    public void writeMessages(ChannelHandlerContext ctx) {
+        messages.write(ctx);
     }
 
-    private static Reply orUnknown(@Nullable Reply reply, @Nullable Throwable failure) {
-        return reply != null ? reply : Reply.Unserved.unknown("the node failed: " + failure);
+    @Override
+    public void end() {
+        session.subscriber().close();
+        dispatcher.clients().pubSub().leave(session.subscriber());
+        session.transaction().end();
     }
 }

@@ -1,15 +1,15 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.PendingAnswer;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.route.Plan;
+import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.PendingAnswer;
+import dev.quorate.listener.request.CommandFlag;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Limits;
@@ -34,7 +34,7 @@ final class WriteBatch {
     private static final int ARGUMENT_BYTES = 16;
 
     private final int version;
-    private final List<Plan.Write> writes = new ArrayList<>(1);
+    private final List<ShardPlan.Write> writes = new ArrayList<>(1);
     private final Set<Bytes> scripts = new HashSet<>();
     private long bytes;
 
@@ -44,7 +44,7 @@ final class WriteBatch {
     }
 
     /// Adds a write, unless it needs another entry than the earlier ones.
-    boolean add(Plan.Write next, PendingAnswer request) {
+    boolean add(ShardPlan.Write next, PendingAnswer request) {
         // the others contain more than the request: earlier commands, or the text of a script
         boolean isPlain =
                 !(next.write() instanceof KvWrite.Transaction
@@ -68,7 +68,7 @@ final class WriteBatch {
         return sum;
     }
 
-    private boolean fits(Plan.Write first, Plan.Write next) {
+    private boolean fits(ShardPlan.Write first, ShardPlan.Write next) {
         boolean isMessage = ShardRoute.isMessage(first.write());
         return first.slot() == next.slot()
                 && isMessage == ShardRoute.isMessage(next.write())
@@ -80,7 +80,7 @@ final class WriteBatch {
                                 && isCheap(next)));
     }
 
-    private static boolean isCheap(Plan.Write plan) {
+    private static boolean isCheap(ShardPlan.Write plan) {
         return plan.answerBytesMax(Limits.SMALL_VALUE_BYTES_MAX) <= CHEAP_REPLY_BYTES
                 && !(plan.write() instanceof KvWrite.Transaction)
                 && (!(plan.write() instanceof KvWrite.Call(DataCall call))
@@ -89,7 +89,7 @@ final class WriteBatch {
 
     /// The content of the entry.
     KvWrite entry() {
-        List<KvWrite> all = writes.stream().map(Plan.Write::write).toList();
+        List<KvWrite> all = writes.stream().map(ShardPlan.Write::write).toList();
         return ClusterFeature.WRITE_BATCHES.isIn(version)
                 ? new KvWrite.Batch(all)
                 : new KvWrite.Transaction(

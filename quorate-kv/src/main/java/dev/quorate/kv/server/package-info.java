@@ -1,12 +1,7 @@
-/// The Redis listener: requests are parsed, ordered per connection and routed by slot, and answered
-/// in Redis's formats.
+/// Executes the store's commands of one connection: they are ordered, batched and routed by slot.
+/// Start with [dev.quorate.kv.server.ShardCommands].
 ///
-/// Start with [dev.quorate.kv.server.Connection], which serves one client, and
-/// [dev.quorate.kv.handler.CommandTable], which lists the supported commands. Depends on `node`,
-/// `kv.command`, `kv.resp` and Netty.
-///
-/// Refused commands are retried with exponential backoff, and memory reservations apply
-/// back-pressure.
+/// Refused commands are retried with exponential backoff.
 @NullMarked
 package dev.quorate.kv.server;
 

@@ -2,23 +2,23 @@ package dev.quorate.kv.state;
 
 import dev.quorate.api.NotYet;
 import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
-import dev.quorate.kv.request.Blocking;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.HashPages;
 import dev.quorate.kv.type.Invocation;
 import dev.quorate.kv.type.Refusals;
 import dev.quorate.kv.type.Streams;
 import dev.quorate.kv.type.Words;
+import dev.quorate.listener.request.Blocking;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.StreamReading;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Objects;
@@ -65,10 +65,12 @@ final class Calls {
 
     private static Reply change(Invocation call) throws RefusedException {
         var command = Objects.requireNonNull(CommandCatalog.STORE.definition(call.request()));
-        KeyEvent.Choice event = command.spec().event();
+        var event = command.spec().event();
         call.keys()
                 .emits(key ->
-                        event == null ? List.of() : List.of(event.of(call.request().words(), key)));
+                        event == null
+                                ? List.of()
+                                : List.of((KeyEvent) event.apply(call.request().words(), key)));
         return command.handler().run(call);
     }
 

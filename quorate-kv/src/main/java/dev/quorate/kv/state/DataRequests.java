@@ -2,19 +2,19 @@ package dev.quorate.kv.state;
 
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.Decimal;
-import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
-import dev.quorate.kv.request.ChannelUse;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.KeySpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.request.StreamReading;
 import dev.quorate.kv.request.Translation;
+import dev.quorate.listener.request.ChannelUse;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.KeySpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.RequestSize;
+import dev.quorate.listener.request.StreamReading;
+import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
@@ -89,7 +89,7 @@ public final class DataRequests {
         List<Bytes> keys = spec.keys(request);
         if (spec.access().channels() == ChannelUse.FIRST) {
             keys = request.subList(1, 2);
-            checkChannels(keys);
+            RequestSize.checkChannels(keys);
         }
         StreamReading reading = spec.reading(request);
         if (keys.isEmpty()) {
@@ -167,17 +167,6 @@ public final class DataRequests {
             slot = own;
         }
         return slot;
-    }
-
-    /// Refuses channels and their patterns that are too long: each message is compared with all
-    /// patterns.
-    public static void checkChannels(List<Bytes> names) throws RefusedException {
-        for (Bytes name : names) {
-            if (name.length() > Glob.BYTES_MAX) {
-                throw RefusedException.limit(
-                        "ERR channel or pattern exceeds " + Glob.BYTES_MAX + " bytes");
-            }
-        }
     }
 
     /// Refuses keys that are too long.

@@ -1,11 +1,11 @@
 package dev.quorate.kv.state;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.rdb.RdbException;
 import dev.quorate.kv.rdb.RdbPayload;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.ValueCommands;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

@@ -1,16 +1,16 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.request.ReplySize;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.Invocation;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.ReplySize;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;

@@ -2,23 +2,25 @@ package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.keyspace.Work;
-import dev.quorate.kv.request.AccessRules;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
 import dev.quorate.kv.request.DatabaseNames;
-import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.script.ScriptCommands;
 import dev.quorate.kv.type.Refusals;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.request.RequestSize;
+import dev.quorate.listener.request.StatelessCommands;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.lua.vm.LuaMeter;
 import dev.quorate.types.Bytes;
@@ -173,7 +175,7 @@ final class Scripts implements ScriptCommands {
             spec = stateless.spec();
         }
         if (!spec.fits(words.size())) {
-            return wrongNumber().reply();
+            return StatelessCommands.wrongNumber().reply();
         }
         try {
             if (user != null) {
@@ -202,7 +204,7 @@ final class Scripts implements ScriptCommands {
         }
         if (semantics.checksStatelessCommands()) {
             if (!command.spec().fits(words.size())) {
-                throw wrongNumber();
+                throw StatelessCommands.wrongNumber();
             }
             if (user != null) {
                 user.check(command.spec(), words, semantics.version());
@@ -221,7 +223,7 @@ final class Scripts implements ScriptCommands {
 
     private Reply inGroup(CommandSpec spec, List<Bytes> words) throws RefusedException {
         if (!spec.fits(words.size())) {
-            throw wrongNumber();
+            throw StatelessCommands.wrongNumber();
         }
         if (!mayWrite && !spec.has(CommandFlag.READONLY)) {
             throw readOnly();
@@ -236,7 +238,7 @@ final class Scripts implements ScriptCommands {
             use(spec, stored);
         } else {
             // a message becomes a part of this entry, whatever the slot of its channel
-            DataRequests.checkChannels(words.subList(1, 2));
+            RequestSize.checkChannels(words.subList(1, 2));
         }
         KvWrite.Step step = requests.step(spec, stored);
         if (!semantics.namesScripts() && step instanceof KvWrite.Step.Change) {
@@ -284,10 +286,5 @@ final class Scripts implements ScriptCommands {
             // without keys the request is malformed, which is an error in Redis, too
             throw keys.isEmpty() ? RefusedException.because(text) : RefusedException.limit(text);
         }
-    }
-
-    static RefusedException wrongNumber() {
-        return RefusedException.because(
-                "ERR Wrong number of args calling Redis command from script");
     }
 }

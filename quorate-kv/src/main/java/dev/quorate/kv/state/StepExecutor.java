@@ -3,12 +3,12 @@ package dev.quorate.kv.state;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.type.Refusals;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyLimit;
 
 /// Executes requests on the private copy of a transaction, with the results and limits that each
 /// would have as a log entry or query.

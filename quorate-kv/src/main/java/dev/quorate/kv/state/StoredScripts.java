@@ -2,11 +2,11 @@ package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.NamedScripts;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

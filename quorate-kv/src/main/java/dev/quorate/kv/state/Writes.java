@@ -1,7 +1,6 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -15,9 +14,7 @@ import dev.quorate.kv.command.KvWrite.Increment;
 import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.NamedScripts;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.KeyEvent;
@@ -30,6 +27,9 @@ import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.kv.type.Refusals;
 import dev.quorate.kv.type.StringParts;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

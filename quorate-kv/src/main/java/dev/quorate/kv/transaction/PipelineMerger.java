@@ -2,10 +2,10 @@ package dev.quorate.kv.transaction;
 
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.CommandGroup;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.UnknownException;
 import java.util.ArrayList;

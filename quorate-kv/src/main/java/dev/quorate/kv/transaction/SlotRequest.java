@@ -1,8 +1,8 @@
 package dev.quorate.kv.transaction;
 
 import dev.quorate.kv.command.KvWrite.Step;
-import dev.quorate.kv.command.ReplyLimit;
 import dev.quorate.kv.state.StepKeys;
+import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.SlotSet;
 
 /// A command, script or `EXEC` that runs as a transaction.

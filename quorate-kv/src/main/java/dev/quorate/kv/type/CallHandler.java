@@ -1,7 +1,7 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 
 /// Handler of a command that the group parses itself.
 ///

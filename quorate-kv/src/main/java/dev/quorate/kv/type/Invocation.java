@@ -1,13 +1,13 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.command.KvQuery;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.request.ScanOptions;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 
 /// One execution of a command that the group parses itself.

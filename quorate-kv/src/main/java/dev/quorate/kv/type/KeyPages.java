@@ -1,13 +1,13 @@
 package dev.quorate.kv.type;
 
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.command.Glob;
 import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.listener.resp.Glob;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;

@@ -1,18 +1,18 @@
 package dev.quorate.kv.type;
 
-import static dev.quorate.kv.request.CommandFlag.FAST;
-import static dev.quorate.kv.request.CommandFlag.LOADING;
-import static dev.quorate.kv.request.CommandFlag.STALE;
+import static dev.quorate.listener.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.LOADING;
+import static dev.quorate.listener.request.CommandFlag.STALE;
 import static dev.quorate.types.ClusterVersion.V2;
 
 import dev.quorate.kv.command.PublishedMessage;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.request.ChannelUse;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandFlag;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.InTransaction;
+import dev.quorate.listener.request.ChannelUse;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.InTransaction;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Semantics;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
 
 /// The replies of Redis to refused commands.
 public final class Refusals {

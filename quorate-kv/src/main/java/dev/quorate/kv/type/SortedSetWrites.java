@@ -1,11 +1,11 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.type.ScoreRanges.Syntax;
 import dev.quorate.kv.type.SortedSetChange.Conditions;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Semantics;
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

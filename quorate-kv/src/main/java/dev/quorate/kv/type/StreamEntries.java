@@ -1,8 +1,8 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Semantics;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

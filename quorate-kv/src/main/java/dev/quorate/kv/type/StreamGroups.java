@@ -2,11 +2,11 @@ package dev.quorate.kv.type;
 
 import dev.quorate.api.NotYet;
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RefusedWrite;
-import dev.quorate.kv.request.StreamReading;
+import dev.quorate.listener.request.StreamReading;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.nio.ByteBuffer;
 

@@ -1,19 +1,19 @@
 package dev.quorate.kv.type;
 
-import static dev.quorate.kv.request.CommandFlag.DENYOOM;
-import static dev.quorate.kv.request.CommandFlag.FAST;
+import static dev.quorate.listener.request.CommandFlag.DENYOOM;
+import static dev.quorate.listener.request.CommandFlag.FAST;
 import static dev.quorate.types.ClusterVersion.V2;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
-import dev.quorate.kv.request.AclCategory;
-import dev.quorate.kv.request.CommandDefinition;
-import dev.quorate.kv.request.CommandFamily;
-import dev.quorate.kv.request.CommandGroup;
+import dev.quorate.listener.request.AclCategory;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

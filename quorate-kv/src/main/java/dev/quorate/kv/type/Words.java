@@ -1,9 +1,9 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.command.Decimal;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Semantics;
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
 import java.util.List;
 

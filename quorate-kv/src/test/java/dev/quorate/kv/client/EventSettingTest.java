@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.SettingStore;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -12,8 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class EventSettingTest {
     private static final String GET = "CONFIG GET notify-keyspace-events";
 
-    private final KvServerOptions options =
-            KvServerOptions.at("127.0.0.1", 0).withSettings(SettingStore.inMemory());
+    private final ListenerOptions options =
+            ListenerOptions.at("127.0.0.1", 0).withSettings(SettingStore.inMemory());
 
     @RegisterExtension private final RunningServer running = new RunningServer(options);
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.UserConfirmations;
+import dev.quorate.listener.client.UserStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +25,7 @@ class LoginGateTest {
 
     @RegisterExtension
     private final RunningServer running =
-            new RunningServer(KvServerOptions.at("127.0.0.1", 0).withUsers(store));
+            new RunningServer(ListenerOptions.at("127.0.0.1", 0).withUsers(store));
 
     @Test
     void aNewClientMeetsThePasswordThatThisNodeHadMissed() throws Exception {

@@ -3,9 +3,11 @@ package dev.quorate.kv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.UserStore;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +60,8 @@ class RevokedRightsTest {
                 }
             };
 
-    private final KvServerOptions options =
-            KvServerOptions.of(new KvServerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0));
+    private final ListenerOptions options =
+            ListenerOptions.of(new ListenerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0));
 
     @RegisterExtension
     private final RunningServer running = new RunningServer(options.withUsers(store));

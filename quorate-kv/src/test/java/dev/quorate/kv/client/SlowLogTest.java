@@ -7,6 +7,8 @@ import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.SlowLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +21,7 @@ class SlowLogTest {
     @RegisterExtension
     private final RunningServer running =
             new RunningServer(
-                    KvServerOptions.at("127.0.0.1", 0).withSlowLog(Duration.ofHours(1), 3));
+                    ListenerOptions.at("127.0.0.1", 0).withSlowLog(Duration.ofHours(1), 3));
 
     private final FakeCluster cluster = running.cluster();
     private final KvServer server = running.server();

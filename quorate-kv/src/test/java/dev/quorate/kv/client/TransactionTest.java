@@ -3,9 +3,9 @@ package dev.quorate.kv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

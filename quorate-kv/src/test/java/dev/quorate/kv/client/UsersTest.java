@@ -3,11 +3,14 @@ package dev.quorate.kv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.request.AccessRules;
-import dev.quorate.kv.request.RefusedException;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.UserStore;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
@@ -30,7 +33,7 @@ class UsersTest {
 
     @RegisterExtension
     private final RunningServer running =
-            new RunningServer(KvServerOptions.at("127.0.0.1", 0).withUsers(store));
+            new RunningServer(ListenerOptions.at("127.0.0.1", 0).withUsers(store));
 
     private final FakeCluster cluster = running.cluster();
     private final KvServer server = running.server();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.kv.command.KvWrite.Answer;
 import dev.quorate.kv.command.KvWrite.Bound;
 import dev.quorate.kv.command.KvWrite.Condition;
+import dev.quorate.listener.resp.Decimal;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardSet;

@@ -1,9 +1,10 @@
 package dev.quorate.kv.command;
 
 import dev.quorate.fuzz.FuzzTarget;
-import dev.quorate.kv.resp.ProtocolException;
-import dev.quorate.kv.resp.RequestParser;
-import dev.quorate.kv.resp.RequestTooLarge;
+import dev.quorate.listener.resp.ProtocolException;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.RequestParser;
+import dev.quorate.listener.resp.RequestTooLarge;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardSet;

@@ -10,11 +10,11 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +65,7 @@ class CommandDispatcherTest {
         assertThat(cluster.lastLevel()).isEqualTo(ReadLevel.LINEARIZABLE);
 
         KvServer trusting =
-                running.start(KvServerOptions.at("127.0.0.1", 0).withReads(ReadLevel.LEASE));
+                running.start(ListenerOptions.at("127.0.0.1", 0).withReads(ReadLevel.LEASE));
         assertThat(running.connect(trusting).call("GET a")).isEqualTo("(nil)");
         assertThat(cluster.lastLevel()).isEqualTo(ReadLevel.LEASE);
     }
@@ -74,7 +74,7 @@ class CommandDispatcherTest {
     @Tag("full")
     void readsOfADisconnectedClientAreCancelledButNotItsWrites() throws IOException {
         // given requests that do not time out while the server drains the connection
-        KvServerOptions options = KvServerOptions.at("127.0.0.1", 0);
+        ListenerOptions options = ListenerOptions.at("127.0.0.1", 0);
         Client leaving =
                 running.connect(
                         running.start(options.withTimes(options.idle(), Duration.ofHours(1))));
@@ -99,8 +99,8 @@ class CommandDispatcherTest {
         // given a node that announces another address, and one with a wildcard address
         cluster.otherClient("0.0.0.0:7002");
         cluster.leader(FakeCluster.groupOf(SLOT_OF_A), FakeCluster.OTHER);
-        KvServerOptions options =
-                KvServerOptions.at("127.0.0.1", 0).withAnnounced("redis1.test:17001");
+        ListenerOptions options =
+                ListenerOptions.at("127.0.0.1", 0).withAnnounced("redis1.test:17001");
         try (KvServer announcing = KvServer.start(cluster, options);
                 Client caller = new Client(announcing.address())) {
             for (String form : new String[] {"SLOTS", "SHARDS", "NODES"}) {
@@ -224,8 +224,8 @@ class CommandDispatcherTest {
         assertThat(cluster.submitted()).isGreaterThan(2);
     }
 
-    private static KvServerOptions at() {
-        return KvServerOptions.at("127.0.0.1", 0);
+    private static ListenerOptions at() {
+        return ListenerOptions.at("127.0.0.1", 0);
     }
 
     private static Outcome rejected(Code code, boolean toOther) {
@@ -293,7 +293,7 @@ class CommandDispatcherTest {
         // given a limit of 4 outstanding requests
         try (KvServer narrow =
                         KvServer.start(
-                                cluster, KvServerOptions.at("127.0.0.1", 0).withInFlightMax(4));
+                                cluster, ListenerOptions.at("127.0.0.1", 0).withInFlightMax(4));
                 Client fast = new Client(narrow.address())) {
             cluster.hold();
             StringBuilder pipeline = new StringBuilder();
@@ -320,7 +320,7 @@ class CommandDispatcherTest {
     void noRequestsAreReadFromAClientThatDoesNotReadReplies() throws IOException {
         // given one event loop, and a large value
         try (KvServer narrow =
-                        KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0).withThreads(1));
+                        KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0).withThreads(1));
                 Client slow = new Client(narrow.address());
                 Client other = new Client(narrow.address())) {
             slow.call("SET a " + "x".repeat(500_000));
@@ -352,7 +352,7 @@ class CommandDispatcherTest {
     @Test
     void connectionsAboveTheLimitAreRefused() throws IOException {
         try (KvServer small =
-                KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0).withConnectionsMax(1))) {
+                KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0).withConnectionsMax(1))) {
             try (Client first = new Client(small.address())) {
                 assertThat(first.call("PING")).isEqualTo("+PONG");
                 try (Client second = new Client(small.address())) {
@@ -374,7 +374,7 @@ class CommandDispatcherTest {
         try (KvServer server =
                         KvServer.start(
                                 cluster,
-                                KvServerOptions.at("127.0.0.1", 0)
+                                ListenerOptions.at("127.0.0.1", 0)
                                         .withTimes(Duration.ofMillis(50), Duration.ofSeconds(5)));
                 Client silent = new Client(server.address())) {
             assertThat(silent.ended()).isTrue();
@@ -424,7 +424,7 @@ class CommandDispatcherTest {
     @Test
     void addressInUseIsReported() {
         int port = server.address().getPort();
-        assertThatThrownBy(() -> KvServer.start(cluster, KvServerOptions.at("127.0.0.1", port)))
+        assertThatThrownBy(() -> KvServer.start(cluster, ListenerOptions.at("127.0.0.1", port)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("127.0.0.1:" + port);
     }

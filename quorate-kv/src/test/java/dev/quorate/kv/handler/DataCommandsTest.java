@@ -3,9 +3,9 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
+import dev.quorate.listener.client.ListenerOptions;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -171,7 +171,7 @@ class DataCommandsTest {
 
     private static void run(String session) throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             for (String step : session.split(" ; ", -1)) {
                 String[] parts = step.split(" -> ", -1);
@@ -183,7 +183,7 @@ class DataCommandsTest {
     @Test
     void expiredKeysAreNotCounted() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             client.call("SET a 1 EX 10");
             client.call("SET b 1");
@@ -204,7 +204,7 @@ class DataCommandsTest {
                 KvServer server =
                         KvServer.start(
                                 cluster,
-                                KvServerOptions.at("127.0.0.1", 0).withBytesMax(300_000, 100_000));
+                                ListenerOptions.at("127.0.0.1", 0).withBytesMax(300_000, 100_000));
                 Client client = new Client(server.address())) {
             assertThat(client.call("SET a " + "x".repeat(100_000))).isEqualTo("+OK");
             assertThat(client.call("SET a " + "x".repeat(100_001)))

@@ -3,11 +3,11 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
@@ -108,7 +108,7 @@ class DatabasesTest {
     @Test
     void aFirstPasswordLastsUntilTheUserIsChanged() throws IOException {
         KvServer guarded =
-                server.start(KvServerOptions.at("127.0.0.1", 0).withPassword(Bytes.utf8("first")));
+                server.start(ListenerOptions.at("127.0.0.1", 0).withPassword(Bytes.utf8("first")));
         Client client = server.connect(guarded);
         assertThat(client.call("GET k")).startsWith("-NOAUTH");
         assertThat(client.call("AUTH first")).isEqualTo("+OK");

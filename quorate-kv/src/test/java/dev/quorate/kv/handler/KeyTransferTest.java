@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.rdb.RedisPayloads;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.kv.state.DumpedValue;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,10 +3,10 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RedisServer;
+import dev.quorate.listener.client.ListenerOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ class RulesComparisonTest {
     @Test
     void rulesHaveTheSameMeaning(@TempDir Path directory) throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 RedisServer redis = RedisServer.start(directory);
                 Client here = new Client(server.address());
                 Client there = new Client(redis.address())) {
@@ -132,7 +132,7 @@ class RulesComparisonTest {
     @Test
     void categoriesHaveTheSameCommands(@TempDir Path directory) throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 RedisServer redis = RedisServer.start(directory);
                 Client here = new Client(server.address());
                 Client there = new Client(redis.address())) {
@@ -140,7 +140,7 @@ class RulesComparisonTest {
             common.retainAll(commands(there));
             // rules apply to subcommands, and HELP is not implemented
             common.removeIf(name -> name.endsWith("|help"));
-            CommandTable.ALL.all().stream()
+            StoreTable.ALL.all().stream()
                     .filter(spec -> !spec.access().subcommands().isEmpty())
                     .forEach(spec -> common.remove(spec.name()));
             assertThat(common).hasSizeGreaterThan(250);
@@ -168,7 +168,7 @@ class RulesComparisonTest {
     @Test
     void rightsAreCheckedAgainAtExec(@TempDir Path directory) throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 RedisServer redis = RedisServer.start(directory)) {
             for (String rule :
                     List.of("-set", "resetkeys ~{t}b", "resetchannels", "-@all +exec", "-get")) {

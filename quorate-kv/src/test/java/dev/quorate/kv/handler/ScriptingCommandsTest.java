@@ -3,11 +3,11 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -166,7 +166,7 @@ class ScriptingCommandsTest {
 
     private static void check(String script, String reply) throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             assertThat(client.callWith("EVAL", script, "1", "{t}a", "5")).isEqualTo(reply);
             // nothing of a script remains for the next one
@@ -178,7 +178,7 @@ class ScriptingCommandsTest {
     @Test
     void knownScriptsRunByTheirName() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             String script = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
             String unknown = "-NOSCRIPT No matching script. Please use EVAL.";
@@ -237,7 +237,7 @@ class ScriptingCommandsTest {
     @Test
     void onlyTheFirstCallInAVShardNeedsASecondEntry() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             String name = client.callWith("SCRIPT", "LOAD", LONG_SCRIPT);
             int before = cluster.submitted();
@@ -253,7 +253,7 @@ class ScriptingCommandsTest {
     @Test
     void loadingReportsCompileErrorsAndCallsHaveTheirOwnSeeds() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             assertThat(client.callWith("SCRIPT", "LOAD", "return ("))
                     .startsWith("-ERR Error compiling script");
@@ -278,14 +278,14 @@ class ScriptingCommandsTest {
         assertThat(CompiledScript.of(Bytes.utf8(script)).usesReceivers()).isEqualTo(isNeeded);
     }
 
-    private static KvServerOptions plain() {
-        return KvServerOptions.of(new KvServerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0));
+    private static ListenerOptions plain() {
+        return ListenerOptions.of(new ListenerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0));
     }
 
     @Test
     void scriptsRunInTransactions() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             client.call("MULTI");
             client.call("SET a 1");

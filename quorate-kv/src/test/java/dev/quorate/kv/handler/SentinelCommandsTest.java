@@ -3,11 +3,11 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Shards;
@@ -81,8 +81,8 @@ class SentinelCommandsTest {
         server =
                 KvServer.start(
                         new FirstNode(),
-                        KvServerOptions.of(
-                                        new KvServerOptions.Listener(
+                        ListenerOptions.of(
+                                        new ListenerOptions.Listener(
                                                 ListenerRole.PLAIN, "127.0.0.1", 0))
                                 .withSentinelName(name));
         return running.connect(server);

@@ -3,14 +3,14 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.ClientRegistry;
-import dev.quorate.kv.client.ClientSession;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.request.CommandSpec;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.kv.client.StoreClients;
+import dev.quorate.kv.client.StoreSession;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
@@ -271,7 +271,7 @@ class ServerCommandsTest {
 
     @Test
     void commandsAreDescribed() throws IOException {
-        int count = CommandTable.ALL.all().size();
+        int count = StoreTable.ALL.all().size();
         assertThat(client.call("COMMAND COUNT")).isEqualTo(":" + count);
         assertThat(client.call("COMMAND INFO get nothing"))
                 .isEqualTo(
@@ -299,13 +299,12 @@ class ServerCommandsTest {
 
     @Test
     void everyCommandHasAHandler() {
-        KvServerOptions options = KvServerOptions.at("127.0.0.1", 0);
-        ClientRegistry clients = new ClientRegistry(cluster, options);
+        ListenerOptions options = ListenerOptions.at("127.0.0.1", 0);
+        StoreClients clients = new StoreClients(cluster, options);
         CommandDispatcher dispatcher =
                 new CommandDispatcher(cluster, options, clients, options.listeners().getFirst());
-        for (CommandSpec spec : CommandTable.ALL.all()) {
-            ClientSession session =
-                    new ClientSession(1, ListenerRole.CLUSTER, clients.users(), "", "", 0);
+        for (CommandSpec spec : StoreTable.ALL.all()) {
+            StoreSession session = new StoreSession(clients, ListenerRole.CLUSTER, "", "", 0);
             List<Bytes> request = new ArrayList<>();
             request.add(Bytes.utf8(spec.name()));
             while (!spec.fits(request.size())) {

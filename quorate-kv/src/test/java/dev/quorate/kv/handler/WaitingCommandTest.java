@@ -3,9 +3,9 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
+import dev.quorate.listener.client.ListenerOptions;
 import java.io.IOException;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class WaitingCommandTest {
     @Test
     void waitingClientsGetWhatOthersAdd() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client waiting = new Client(server.address());
                 Client other = new Client(server.address())) {
             String[][] cases = {
@@ -48,7 +48,7 @@ class WaitingCommandTest {
     @Test
     void valuesOfOtherTypesAreNoReasonToStopWaiting() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client waiting = new Client(server.address());
                 Client other = new Client(server.address())) {
             waiting.send("BLPOP a 0");
@@ -66,7 +66,7 @@ class WaitingCommandTest {
     @Test
     void keysOfOtherTypesDoNotHideTheirNeighbours() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client waiting = new Client(server.address());
                 Client other = new Client(server.address())) {
             String[][] cases = {
@@ -91,7 +91,7 @@ class WaitingCommandTest {
     @Test
     void waitingEnds() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             assertThat(client.call("BLPOP a 0.01")).isEqualTo("(none)");
             assertThat(client.call("BLMOVE {t}a {t}b LEFT LEFT 0.01")).isEqualTo("(none)");
@@ -109,7 +109,7 @@ class WaitingCommandTest {
     @Test
     void clientsThatHaveGoneTakeNothing() throws Exception {
         try (FakeCluster cluster = new FakeCluster();
-                KvServer server = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+                KvServer server = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client other = new Client(server.address())) {
             try (Client waiting = new Client(server.address())) {
                 waiting.send("BLPOP a 0");

@@ -3,9 +3,9 @@ package dev.quorate.kv.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.quorate.kv.pubsub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
@@ -27,7 +27,7 @@ class PubSubTest {
     private final KvServer server = running.server();
     private final Client subscriber = running.connect();
     private final Client publisher =
-            running.connect(running.start(KvServerOptions.at("127.0.0.1", 0)));
+            running.connect(running.start(ListenerOptions.at("127.0.0.1", 0)));
 
     @Test
     void messagesReachSubscribersOfAllNodesInOrder() throws Exception {
@@ -97,8 +97,8 @@ class PubSubTest {
 
     @Test
     void subscribersAreNeverIdle() throws Exception {
-        KvServerOptions options =
-                KvServerOptions.at("127.0.0.1", 0)
+        ListenerOptions options =
+                ListenerOptions.at("127.0.0.1", 0)
                         .withTimes(Duration.ofMillis(100), Duration.ofSeconds(20));
         try (KvServer strict = KvServer.start(cluster, options);
                 Client waiting = new Client(strict.address());

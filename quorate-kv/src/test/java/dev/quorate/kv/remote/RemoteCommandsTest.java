@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.client.UserStore;
-import dev.quorate.kv.request.AccessRules;
-import dev.quorate.kv.request.RefusedException;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.UserStore;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.remote.RemoteCoordination;
@@ -50,7 +50,7 @@ class RemoteCommandsTest {
         node.close();
     }
 
-    private KvServer listen(KvServerOptions options) throws IOException {
+    private KvServer listen(ListenerOptions options) throws IOException {
         return served.listen(ServedNode.changed(node, node.version(), locks), options);
     }
 
@@ -269,7 +269,7 @@ class RemoteCommandsTest {
 
     @Test
     void aNodeThatCannotServeThemYetNamesTheCause() throws IOException {
-        KvServerOptions options = ServedNode.options(ListenerRole.PLAIN);
+        ListenerOptions options = ServedNode.options(ListenerRole.PLAIN);
 
         assertThat(
                         served.connect(served.listen(ServedNode.changed(node, 4, locks), options))
@@ -410,7 +410,7 @@ class RemoteCommandsTest {
 
     @Test
     void theDefaultUserHasThemOnlyInANewCluster() throws IOException {
-        KvServerOptions options =
+        ListenerOptions options =
                 ServedNode.options(ListenerRole.PLAIN).withUsers(UserStore.of(node.settings()));
         String first = node.settings().get(ClusterSettings.FIRST_VERSION);
         assertThat(served.connect(listen(options)).call("Q.NEXT s")).isEqualTo(":1");
@@ -442,7 +442,7 @@ class RemoteCommandsTest {
                         server,
                         "u",
                         "+@quorate ~stock:own %R~stock:seen %R~lock:seen ~lock:own ~sequence:own"
-                            + " ~call:Version");
+                                + " ~call:Version");
         String cases =
                 """
                 Q.WRITE stock seen Long 1 | write the key 'stock:seen'

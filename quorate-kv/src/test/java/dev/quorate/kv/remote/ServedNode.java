@@ -3,9 +3,9 @@ package dev.quorate.kv.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Cluster;
@@ -117,12 +117,12 @@ final class ServedNode implements AfterEachCallback {
         return node;
     }
 
-    static KvServerOptions options(ListenerRole role) {
-        return KvServerOptions.of(new KvServerOptions.Listener(role, "127.0.0.1", 0))
+    static ListenerOptions options(ListenerRole role) {
+        return ListenerOptions.of(new ListenerOptions.Listener(role, "127.0.0.1", 0))
                 .withThreads(1);
     }
 
-    KvServer listen(Cluster cluster, KvServerOptions options) throws IOException {
+    KvServer listen(Cluster cluster, ListenerOptions options) throws IOException {
         KvServer server = KvServer.start(cluster, options);
         open.push(server);
         return server;

@@ -2,7 +2,7 @@ package dev.quorate.kv.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

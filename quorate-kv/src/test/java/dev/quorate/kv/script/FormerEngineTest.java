@@ -2,7 +2,7 @@ package dev.quorate.kv.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.command.Reply;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.lua.vm.LuaDialect;
 import dev.quorate.types.Bytes;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.quorate.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.quorate.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;

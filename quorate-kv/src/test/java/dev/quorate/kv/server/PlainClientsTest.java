@@ -8,7 +8,7 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.quorate.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,8 +45,8 @@ class PlainComparisonTest {
         server =
                 KvServer.start(
                         cluster,
-                        KvServerOptions.of(
-                                new KvServerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0)));
+                        ListenerOptions.of(
+                                new ListenerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0)));
         here = new Client(server.address());
         there = new Client(redis.address());
         for (Client client : List.of(here, there)) {

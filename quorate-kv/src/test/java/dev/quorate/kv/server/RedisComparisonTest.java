@@ -3,8 +3,8 @@ package dev.quorate.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -187,8 +187,8 @@ class RedisComparisonTest {
                 KvServer server =
                         KvServer.start(
                                 cluster,
-                                KvServerOptions.of(
-                                        new KvServerOptions.Listener(role, "127.0.0.1", 0)));
+                                ListenerOptions.of(
+                                        new ListenerOptions.Listener(role, "127.0.0.1", 0)));
                 Client own = new Client(server.address());
                 Client other = new Client((isPlain ? standalone : redis).address())) {
             other.call("FLUSHALL");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class ReplicaClientsTest {
     /// The view does not change after the start if all groups are idle.
     @Test
     void aServerThatStartsLaterKnowsTheReplicas() throws Exception {
-        try (KvServer later = KvServer.start(cluster, KvServerOptions.at("127.0.0.1", 0));
+        try (KvServer later = KvServer.start(cluster, ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(later.address())) {
             assertThat(client.call("CLUSTER NODES")).contains(REPLICA_1, REPLICA_2);
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class ReplyRoomTest {
 
     private KvServer start() throws IOException {
         return running.start(
-                KvServerOptions.of(new KvServerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0))
+                ListenerOptions.of(new ListenerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0))
                         .withClientBytesMax(1 << 20)
                         .withStall(Duration.ofMinutes(1)));
     }

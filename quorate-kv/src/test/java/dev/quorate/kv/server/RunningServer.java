@@ -1,8 +1,8 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -20,19 +20,19 @@ public final class RunningServer implements AfterEachCallback {
     /// @param roles of the listeners
     public RunningServer(ListenerRole... roles) {
         this(
-                KvServerOptions.of(
+                ListenerOptions.of(
                         Stream.of(roles)
-                                .map(role -> new KvServerOptions.Listener(role, "127.0.0.1", 0))
-                                .toArray(KvServerOptions.Listener[]::new)));
+                                .map(role -> new ListenerOptions.Listener(role, "127.0.0.1", 0))
+                                .toArray(ListenerOptions.Listener[]::new)));
     }
 
-    public RunningServer(KvServerOptions options) {
+    public RunningServer(ListenerOptions options) {
         open.push(cluster);
         server = start(options);
     }
 
     /// Starts another node's server.
-    public KvServer start(KvServerOptions options) {
+    public KvServer start(ListenerOptions options) {
         try {
             KvServer started = KvServer.start(cluster, options);
             open.push(started);

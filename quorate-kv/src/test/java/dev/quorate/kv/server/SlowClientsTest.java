@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
+import dev.quorate.listener.client.ListenerOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class SlowClientsTest {
     private KvServer start(Duration timeout) throws IOException {
         return KvServer.start(
                 cluster,
-                KvServerOptions.at("127.0.0.1", 0)
+                ListenerOptions.at("127.0.0.1", 0)
                         .withClientBytesMax(CLIENT_BYTES_MAX)
                         .withStall(timeout));
     }

@@ -2,7 +2,7 @@ package dev.quorate.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.topology.ListenerRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

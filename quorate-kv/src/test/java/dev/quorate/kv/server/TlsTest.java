@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.kv.KvServer;
-import dev.quorate.kv.client.KvServerOptions;
-import dev.quorate.kv.client.TlsFiles;
-import dev.quorate.kv.client.Users;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.TlsFiles;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.server.ClientInitializer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -96,7 +97,7 @@ class TlsTest {
     void clientsUseTlsAndSeeNewCertificates() throws Exception {
         KeyStore first = identity("first");
         TlsFiles files = files("first", null);
-        KvServerOptions options = KvServerOptions.at("127.0.0.1", 0).withTls(files);
+        ListenerOptions options = ListenerOptions.at("127.0.0.1", 0).withTls(files);
         try (FakeCluster cluster = new FakeCluster();
                 KvServer server = KvServer.start(cluster, options)) {
             try (Client client = new Client(connect(server.address(), first, first))) {
@@ -130,8 +131,8 @@ class TlsTest {
         KeyStore own = identity("server");
         KeyStore known = identity("known");
         KeyStore unknown = identity("unknown");
-        KvServerOptions options =
-                KvServerOptions.at("127.0.0.1", 0)
+        ListenerOptions options =
+                ListenerOptions.at("127.0.0.1", 0)
                         .withTls(files("server", directory.resolve("known.cert")));
         try (FakeCluster cluster = new FakeCluster();
                 KvServer server = KvServer.start(cluster, options)) {

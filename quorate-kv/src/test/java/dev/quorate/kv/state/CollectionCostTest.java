@@ -2,12 +2,12 @@ package dev.quorate.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RocksEngine;
-import dev.quorate.kv.request.CommandGroup;
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.lang.reflect.Proxy;

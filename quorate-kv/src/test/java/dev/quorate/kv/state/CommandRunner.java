@@ -1,9 +1,9 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.listener.resp.Reply;
 import java.util.List;
 import java.util.function.IntFunction;
 

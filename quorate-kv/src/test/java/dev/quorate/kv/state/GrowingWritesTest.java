@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.request.RefusedException;
+import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Objects;

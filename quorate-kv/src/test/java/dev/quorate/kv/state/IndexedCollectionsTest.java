@@ -3,8 +3,8 @@ package dev.quorate.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.command.KvWrite.Step;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.engine.MemoryEngine;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.ClusterVersion;
 import java.util.HashSet;
 import java.util.List;

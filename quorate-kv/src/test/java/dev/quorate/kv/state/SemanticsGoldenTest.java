@@ -2,7 +2,7 @@ package dev.quorate.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.request.CommandSpec;
+import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.quorate.kv.state;
 
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.kv.command.KvQuery;
-import dev.quorate.kv.command.Reply;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.script.LuaInterpreter;
+import dev.quorate.listener.resp.Reply;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import java.util.HexFormat;

@@ -3,16 +3,16 @@ package dev.quorate.kv.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.kv.client.KvServerOptions;
 import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.Reply;
-import dev.quorate.kv.route.CommandOrder;
-import dev.quorate.kv.route.ListenerRole;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.FakeRun;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.kv.state.TestMachine;
+import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -197,8 +197,8 @@ class KeyTransactionsTest {
         Client unordered =
                 running.connect(
                         running.start(
-                                KvServerOptions.of(
-                                                new KvServerOptions.Listener(
+                                ListenerOptions.of(
+                                                new ListenerOptions.Listener(
                                                         ListenerRole.PLAIN, "127.0.0.1", 0))
                                         .withOrder(CommandOrder.VSHARD)));
 

@@ -1,4 +1,5 @@
 /// The memory of services: its measurement, its budget, and files for states that are being saved.
+/// The process's file descriptors are divided here, too.
 ///
 /// The budget is a soft quota, enforced by admission control before the log.
 @NullMarked

@@ -1,6 +1,7 @@
 package dev.quorate.kv.engine;
 
 import dev.quorate.api.StorageFull;
+import dev.quorate.node.memory.FileDescriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

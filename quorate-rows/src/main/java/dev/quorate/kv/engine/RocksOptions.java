@@ -1,5 +1,6 @@
 package dev.quorate.kv.engine;
 
+import dev.quorate.node.memory.FileDescriptors;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;

@@ -3,6 +3,7 @@ package dev.quorate.kv.keyspace;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +73,6 @@ public enum KeyEvent {
         THEN_DEL
     }
 
-    /// Chooses the event of a key that a command has changed.
-    @FunctionalInterface
-    public interface Choice {
-        /// Called only for requests that the handler has accepted.
-        KeyEvent of(List<Bytes> request, Bytes key);
-    }
-
     private static final Map<String, KeyEvent> BY_TEXT =
             Stream.of(values()).collect(Collectors.toMap(KeyEvent::text, one -> one));
 
@@ -98,7 +92,8 @@ public enum KeyEvent {
     }
 
     /// One event for the first key of a command, and another for the second.
-    public static Choice fromTo(KeyEvent source, KeyEvent target) {
+    public static BiFunction<List<Bytes>, Bytes, KeyEvent> fromTo(
+            KeyEvent source, KeyEvent target) {
         return (request, key) -> request.get(1).equals(key) ? source : target;
     }
 

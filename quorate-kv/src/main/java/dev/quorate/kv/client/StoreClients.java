@@ -1,0 +1,38 @@
+package dev.quorate.kv.client;
+
+import dev.quorate.kv.pubsub.PubSub;
+import dev.quorate.listener.client.ClientRegistry;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.node.Cluster;
+
+/// What the listeners of a store share besides: subscriptions and scripts. Thread-safe.
+public final class StoreClients extends ClientRegistry {
+    private final PubSub pubSub;
+    private final EventSetting eventSetting;
+    private final ScriptCache scripts = new ScriptCache();
+    private final NodeScripts nodeScripts;
+
+    /// Creates the registry of a server without clients.
+    public StoreClients(Cluster cluster, ListenerOptions options) {
+        super(cluster, options);
+        this.pubSub = new PubSub(cluster);
+        this.eventSetting = new EventSetting(cluster, options.settings(), pubSub);
+        this.nodeScripts = new NodeScripts(cluster, scripts);
+    }
+
+    public EventSetting eventSetting() {
+        return eventSetting;
+    }
+
+    public PubSub pubSub() {
+        return pubSub;
+    }
+
+    public ScriptCache scripts() {
+        return scripts;
+    }
+
+    public NodeScripts nodeScripts() {
+        return nodeScripts;
+    }
+}

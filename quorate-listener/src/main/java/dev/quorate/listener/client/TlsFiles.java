@@ -1,0 +1,112 @@
+package dev.quorate.listener.client;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Certificate and key of the Redis listeners. Changed files are used for new connections, without
+/// a restart. Thread-safe.
+public final class TlsFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private final Path certificate;
+    private final Path key;
+    private final @Nullable Path clientAuthority;
+    private List<FileTime> versions;
+    private SslContext context;
+    private long checkedNanos = System.nanoTime();
+
+    private TlsFiles(Path certificate, Path key, @Nullable Path clientAuthority)
+            throws IOException {
+        this.certificate = certificate;
+        this.key = key;
+        this.clientAuthority = clientAuthority;
+        this.versions = versions();
+        this.context = load();
+    }
+
+    /// Loads the files, which are in PEM format.
+    ///
+    /// @param certificate of the server, followed by those of its issuers
+    /// @param key its private key, in PKCS #8 without a password
+    /// @param clientAuthority issuers of the certificates that clients must have; null if they need
+    ///   none
+    /// @throws IOException if a file cannot be read or is invalid; the message names it
+    public static TlsFiles load(Path certificate, Path key, @Nullable Path clientAuthority)
+            throws IOException {
+        return new TlsFiles(certificate, key, clientAuthority);
+    }
+
+    /// Whether clients must have a certificate.
+    public boolean needsClientCertificates() {
+        return clientAuthority != null;
+    }
+
+    private List<FileTime> versions() throws IOException {
+        List<FileTime> times = new ArrayList<>();
+        times.add(Files.getLastModifiedTime(certificate));
+        times.add(Files.getLastModifiedTime(key));
+        if (clientAuthority != null) {
+            times.add(Files.getLastModifiedTime(clientAuthority));
+        }
+        return times;
+    }
+
+    private SslContext load() throws IOException {
+        try {
+            SslContextBuilder builder =
+                    SslContextBuilder.forServer(certificate.toFile(), key.toFile())
+                            .sslProvider(SslProvider.JDK);
+            if (clientAuthority != null) {
+                builder.trustManager(clientAuthority.toFile()).clientAuth(ClientAuth.REQUIRE);
+            }
+            return builder.build();
+        } catch (IllegalArgumentException | SSLException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IOException(
+                    "The certificate "
+                            + certificate
+                            + " and the key "
+                            + key
+                            + " for Redis clients cannot be used: "
+                            + cause.getMessage(),
+                    e);
+        }
+    }
+
+    /// The context for a new connection.
+    public synchronized SslContext context() {
+        if (System.nanoTime() - checkedNanos > CHECK_INTERVAL.toNanos()) {
+            checkedNanos = System.nanoTime();
+            reload();
+        }
+        return context;
+    }
+
+    /// Loads the files again if they have changed. Invalid ones are not used.
+    public synchronized void reload() {
+        try {
+            List<FileTime> present = versions();
+            if (!present.equals(versions)) {
+                versions = present;
+                context = load();
+                LOG.info("New certificate for Redis clients loaded from {}", certificate);
+            }
+        } catch (IOException e) {
+            LOG.error("Redis clients still get the earlier certificate: {}", e.toString());
+        }
+    }
+}

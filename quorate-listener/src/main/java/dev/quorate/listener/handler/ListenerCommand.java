@@ -1,0 +1,15 @@
+package dev.quorate.listener.handler;
+
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.types.Bytes;
+import java.util.List;
+
+/// Handler of a command in a [CommandTable]: decides how a request is executed.
+@FunctionalInterface
+public interface ListenerCommand {
+    /// Plans a request whose number of arguments is valid, and which the user may execute.
+    Plan plan(RequestDispatcher server, ClientSession session, List<Bytes> request)
+            throws RefusedException;
+}

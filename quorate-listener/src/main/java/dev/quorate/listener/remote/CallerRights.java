@@ -1,0 +1,71 @@
+package dev.quorate.listener.remote;
+
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.node.remote.RemoteCaller;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/// The user of one command `Q.*`. Commands such as `Q.AWAIT` name no lock, so the node asks for
+/// that right later. This class keeps those names, and checks them again while the command waits.
+/// Thread-safe.
+public final class CallerRights implements RemoteCaller {
+    private static final List<Bytes> CLAIM = List.of(Bytes.utf8("q.claim"));
+
+    private final Users users;
+    private final ClientSession session;
+    private final String user;
+    private final CommandSpec spec;
+    private final List<Bytes> request;
+    private final Set<String> granted = new ConcurrentSkipListSet<>();
+
+    CallerRights(Users users, ClientSession session, CommandSpec spec, List<Bytes> request) {
+        this.users = users;
+        this.session = session;
+        this.user = session.user();
+        this.spec = spec;
+        this.request = request;
+    }
+
+    @Override
+    public String user() {
+        return user;
+    }
+
+    @Override
+    public boolean mayWrite(String key) {
+        granted.add(key); // first, so that a concurrent revocation finds it
+        if (allows(key)) {
+            return true;
+        }
+        granted.remove(key);
+        users.log()
+                .add(new RefusedException.Denial(RefusedException.Reason.KEY, key), user, session);
+        return false;
+    }
+
+    /// The error if a right that [#mayWrite] has granted is lost; otherwise null.
+    public @Nullable Reply revoked() {
+        for (String key : granted) {
+            if (!allows(key)) {
+                return AccessRules.denied(key, "write").reply();
+            }
+        }
+        return null;
+    }
+
+    /// The selector that has allowed a claim need not allow the commands of its session.
+    private boolean allows(String key) {
+        AccessRules rules = users.find(user);
+        return rules != null
+                && (rules.mayWrite(spec, request, key)
+                        || rules.mayWrite(RemoteCommands.CLAIM.spec(), CLAIM, key));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.quorate.listener.remote;
+
+import dev.quorate.listener.remote.RemoteCommand.Effect;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.node.remote.RemoteCoordination;
+import dev.quorate.node.remote.RemoteCoordination.ClaimKind;
+import dev.quorate.node.remote.RemoteError;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Parses one command for sessions, claims, timed locks or sequences.
+final class ClaimCommands {
+    private static final Duration LIFETIME = Duration.ofSeconds(15);
+    private static final long LIFETIME_MILLIS_MIN = 5_000;
+    private static final long LIFETIME_MILLIS_MAX = 300_000;
+
+    /// 100 years: the time has a number of nanoseconds.
+    private static final long HOLD_MILLIS_MAX = Duration.ofDays(36_500).toMillis();
+
+    private final @Nullable RemoteCoordination coordination;
+    private final CallerRights caller;
+    private final RemoteArguments arguments;
+    private Duration wait = Duration.ZERO;
+    private String value = "";
+    private long knownVersion;
+
+    ClaimCommands(
+            @Nullable RemoteCoordination coordination,
+            CallerRights caller,
+            RemoteArguments arguments) {
+        this.coordination = coordination;
+        this.caller = caller;
+        this.arguments = arguments;
+    }
+
+    RemoteCommand session() {
+        return switch (arguments.choice("the subcommand", "OPEN", "RENEW", "CLOSE")) {
+            case "OPEN" -> {
+                Duration lifetime =
+                        arguments.hasMore()
+                                ? arguments.millis(
+                                        arguments.option("TTL"),
+                                        LIFETIME_MILLIS_MIN,
+                                        LIFETIME_MILLIS_MAX)
+                                : LIFETIME;
+                yield writing(node -> node.open(caller, lifetime), RemoteReplies::session);
+            }
+            case "RENEW" -> {
+                long session = sessionNumber();
+                boolean isUrgent = arguments.hasMore() && arguments.option("NOW").equals("NOW");
+                yield command(
+                        Effect.WRITE,
+                        !isUrgent,
+                        node -> node.renew(caller, session, isUrgent),
+                        Reply.Int::new);
+            }
+            default -> {
+                long session = sessionNumber();
+                yield writing(node -> node.close(caller, session), _ -> Reply.OK);
+            }
+        };
+    }
+
+    RemoteCommand claim() {
+        long session = sessionNumber();
+        long number = claimNumber();
+        ClaimKind kind = kind();
+        String name = arguments.text("the name");
+        options("VALUE", "TIMEOUT");
+        return command(
+                Effect.WRITE,
+                wait.isPositive(),
+                node -> node.claim(caller, session, number, kind, name, value, wait),
+                RemoteReplies::claim);
+    }
+
+    RemoteCommand await() {
+        long session = sessionNumber();
+        long number = claimNumber();
+        wait = RemoteArguments.TIMEOUT;
+        options("TIMEOUT");
+        return command(
+                Effect.READ,
+                true,
+                node -> node.await(caller, session, number, wait),
+                RemoteReplies::claim);
+    }
+
+    RemoteCommand release() {
+        long session = sessionNumber();
+        long number = claimNumber();
+        return writing(node -> node.release(caller, session, number), _ -> Reply.OK);
+    }
+
+    RemoteCommand members() {
+        ClaimKind kind = kind();
+        String name = arguments.text("the name");
+        wait = RemoteArguments.TIMEOUT;
+        options("AFTER", "TIMEOUT");
+        return command(
+                Effect.READ,
+                knownVersion != 0,
+                node -> node.members(kind, name, knownVersion, wait),
+                RemoteReplies::members);
+    }
+
+    RemoteCommand hold() {
+        String name = arguments.text("the name");
+        String holder = arguments.text("the holder");
+        Duration time = arguments.millis("the time", 1, HOLD_MILLIS_MAX);
+        return writing(node -> node.hold(caller, name, holder, time), RemoteReplies::token);
+    }
+
+    RemoteCommand keep() {
+        String name = arguments.text("the name");
+        String holder = arguments.text("the holder");
+        long number = arguments.number("the number", 0);
+        Duration time = arguments.millis("the time", 0, HOLD_MILLIS_MAX);
+        return writing(node -> node.keep(caller, name, holder, number, time), RemoteReplies::flag);
+    }
+
+    RemoteCommand next() {
+        String sequence = arguments.text("the sequence");
+        long count = arguments.hasMore() ? arguments.number("the count", 1) : 1;
+        return writing(node -> node.next(caller, sequence, count), Reply.Int::new);
+    }
+
+    private long sessionNumber() {
+        return arguments.number("the session", 0);
+    }
+
+    private long claimNumber() {
+        return arguments.number("the claim's number", 1);
+    }
+
+    private ClaimKind kind() {
+        return ClaimKind.valueOf(arguments.choice("the kind", "LOCK", "ELECTION", "SERVICE"));
+    }
+
+    private void options(String... allowed) {
+        while (arguments.hasMore()) {
+            switch (arguments.option(allowed)) {
+                case "VALUE" -> value = arguments.content("the value").toUtf8();
+                case "AFTER" -> knownVersion = arguments.number("the version", 0);
+                default -> wait = arguments.timeout(0);
+            }
+        }
+    }
+
+    private <T> RemoteCommand writing(
+            Function<RemoteCoordination, CompletableFuture<T>> call, Function<T, Reply> encode) {
+        return command(Effect.WRITE, false, call, encode);
+    }
+
+    private <T> RemoteCommand command(
+            Effect effect,
+            boolean waits,
+            Function<RemoteCoordination, CompletableFuture<T>> call,
+            Function<T, Reply> encode) {
+        arguments.end();
+        RemoteCoordination node = coordination;
+        if (node == null) {
+            throw new RemoteError(
+                    RemoteError.Code.TRYAGAIN, "this node does not serve sessions and locks yet");
+        }
+        return new RemoteCommand(
+                effect, waits, caller, () -> RemoteReplies.of(call.apply(node), encode));
+    }
+}

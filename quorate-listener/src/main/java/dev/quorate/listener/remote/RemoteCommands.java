@@ -1,0 +1,168 @@
+package dev.quorate.listener.remote;
+
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.Plan;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.request.CommandBuilder;
+import dev.quorate.listener.request.CommandDefinition;
+import dev.quorate.listener.request.CommandFamily;
+import dev.quorate.listener.request.CommandFlag;
+import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.listener.request.CommandSpec;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.listener.topology.Topology;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.remote.RemoteCalls;
+import dev.quorate.node.remote.RemoteError;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Defines and plans the commands `Q.*` of one listener. Thread-safe.
+public final class RemoteCommands {
+    static final CommandDefinition<Parser> CLAIM =
+            define("q.claim", -5, "Claims a lock, a candidacy or an announcement.")
+                    .runs(claims(ClaimCommands::claim));
+
+    /// The definitions of these commands.
+    public static final List<CommandDefinition<Parser>> COMMANDS =
+            List.of(
+                    define("q.info", 1, "Returns the cluster's id, log time and leaders.")
+                            .runs(RemoteCommands::info),
+                    define("q.write", -5, "Sends a write to an entity or a service.")
+                            .runs(entities(EntityCommands::write)),
+                    define("q.read", -5, "Sends a read to an entity or a service.")
+                            .runs(entities(EntityCommands::read)),
+                    define("q.batch", -7, "Sends several messages in one transaction.")
+                            .runs(entities(EntityCommands::batch)),
+                    define("q.call", -3, "Runs a registered transaction or query.")
+                            .runs(entities(EntityCommands::call)),
+                    define(
+                                    "q.changes",
+                                    -4,
+                                    "Waits for the changes of an entity or a key of a service.",
+                                    CommandFlag.BLOCKING)
+                            .runs(entities(EntityCommands::changes)),
+                    define("q.session", -2, "Opens, renews or closes a session.")
+                            .subcommands("close open renew")
+                            .runs(claims(ClaimCommands::session)),
+                    CLAIM,
+                    define("q.await", -3, "Waits until a claim is first.", CommandFlag.BLOCKING)
+                            .runs(claims(ClaimCommands::await)),
+                    define("q.release", 3, "Releases a claim.")
+                            .runs(claims(ClaimCommands::release)),
+                    define("q.members", -3, "Returns the claims on a name.")
+                            .runs(claims(ClaimCommands::members)),
+                    define("q.hold", 4, "Takes a timed lock.").runs(claims(ClaimCommands::hold)),
+                    define("q.keep", 5, "Changes the end of a timed lock.")
+                            .runs(claims(ClaimCommands::keep)),
+                    define("q.next", -2, "Returns numbers of a sequence.")
+                            .runs(claims(ClaimCommands::next)),
+                    define(
+                                    "q.tag",
+                                    -2,
+                                    "Runs a command beside the others, and pushes its reply.",
+                                    CommandFlag.NO_AUTH)
+                            .runs(RemoteCommands::refuseTag));
+
+    private final Cluster cluster;
+    private final Users users;
+    private final ListenerRole role;
+    private final Supplier<Topology> topology;
+
+    /// The handler of a command. It throws a [RemoteError] for invalid arguments.
+    @FunctionalInterface
+    public interface Parser {
+        /// Plans a request whose user may execute it.
+        Plan plan(RemoteCommands commands, CallerRights caller, RemoteArguments arguments);
+    }
+
+    /// Creates the commands of a listener with this role.
+    public RemoteCommands(
+            Cluster cluster, Users users, ListenerRole role, Supplier<Topology> topology) {
+        this.cluster = cluster;
+        this.users = users;
+        this.role = role;
+        this.topology = topology;
+    }
+
+    /// Plans a request whose user may execute it. Nothing is sent yet.
+    public Plan plan(
+            CommandDefinition<Parser> command, ClientSession session, List<Bytes> request) {
+        CallerRights caller = new CallerRights(users, session, command.spec(), request);
+        try {
+            return command.handler().plan(this, caller, new RemoteArguments(request));
+        } catch (RemoteError invalid) {
+            return new Plan.Answer(RemoteReplies.error(invalid));
+        }
+    }
+
+    /// Refuses all of these commands while the cluster's version lacks them.
+    public void requireVersion() throws RefusedException {
+        int version = cluster.version();
+        if (!ClusterFeature.CLIENT_COMMANDS.isIn(version)) {
+            throw RefusedException.because(
+                    "TRYAGAIN the commands Q.* need cluster version %d, and this node has version %d: see `quorate upgrade`"
+                            .formatted(ClusterFeature.CLIENT_COMMANDS.since(), version));
+        }
+    }
+
+    /// The refusal of a request with a wrong number of arguments.
+    public static RefusedException arity(CommandSpec spec, int words) {
+        return RefusedException.because(
+                "INVALID MALFORMED wrong number of arguments: %s takes %s%d, not %d"
+                        .formatted(
+                                spec.name().toUpperCase(Locale.ROOT),
+                                spec.arity() < 0 ? "at least " : "",
+                                Math.abs(spec.arity()) - 1,
+                                words - 1));
+    }
+
+    private RemoteCalls calls() {
+        RemoteCalls calls = cluster.remote();
+        if (calls == null) {
+            throw new RemoteError(
+                    RemoteError.Code.TRYAGAIN,
+                    "this server does not run in a node that serves clients");
+        }
+        return calls;
+    }
+
+    private Plan info(CallerRights caller, RemoteArguments arguments) {
+        return new Plan.Answer(
+                RemoteReplies.info(topology.get(), role, calls().logMicros().getAsLong()));
+    }
+
+    /// A valid `Q.TAG` is a [TaggedRequest], and does not get here.
+    private Plan refuseTag(CallerRights caller, RemoteArguments arguments) {
+        var _ = arguments.number("the tag", Long.MIN_VALUE);
+        throw RemoteError.malformed("Q.TAG is answered by a push, so send HELLO 3 first");
+    }
+
+    private static Parser entities(Function<EntityCommands, RemoteCommand> parse) {
+        return (commands, caller, arguments) ->
+                parse.apply(new EntityCommands(commands.calls().data(), caller, arguments));
+    }
+
+    private static Parser claims(Function<ClaimCommands, RemoteCommand> parse) {
+        return (commands, caller, arguments) ->
+                parse.apply(new ClaimCommands(commands.calls().coordination(), caller, arguments));
+    }
+
+    private static CommandBuilder<Parser> define(
+            String name, int arity, String summary, CommandFlag... flags) {
+        return new CommandFamily<Parser>(CommandGroup.QUORATE)
+                .command(
+                        name,
+                        arity,
+                        Stream.concat(Stream.of(CommandFlag.NOSCRIPT), Stream.of(flags))
+                                .toArray(CommandFlag[]::new))
+                .doc("7.2.0", "O(N)", summary)
+                .differs("Not in Redis: see [commands for clients](reference/client-commands.md).");
+    }
+}

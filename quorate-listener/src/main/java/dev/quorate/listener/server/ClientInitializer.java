@@ -1,0 +1,103 @@
+package dev.quorate.listener.server;
+
+import dev.quorate.listener.client.ClientRegistry;
+import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.LiveCounters;
+import dev.quorate.listener.client.TlsFiles;
+import dev.quorate.listener.client.Users;
+import dev.quorate.listener.handler.RequestDispatcher;
+import dev.quorate.listener.resp.Protocol;
+import dev.quorate.listener.resp.Reply;
+import dev.quorate.listener.resp.ReplyWriter;
+import dev.quorate.node.Cluster;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sets up the pipeline of an accepted client connection, or refuses the client if there are too
+/// many.
+// a refused client is disconnected whether or not the error could be sent
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ClientInitializer {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientInitializer.class);
+
+    private final RequestDispatcher dispatcher;
+    private final CommandExecutor.Factory executors;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /// Serves the clients of one listener.
+    public ClientInitializer(RequestDispatcher dispatcher, CommandExecutor.Factory executors) {
+        this.dispatcher = dispatcher;
+        this.executors = executors;
+    }
+
+    /// Serves the clients of a listener without the store; see [RequestDispatcher].
+    public static ClientInitializer withoutStore(
+            Cluster cluster,
+            ListenerOptions options,
+            ClientRegistry clients,
+            ListenerOptions.Listener listener) {
+        return new ClientInitializer(
+                new RequestDispatcher(cluster, options, clients, listener), CommandExecutor.NONE);
+    }
+
+    RequestDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    /// Serves the client of a channel, which need not be a socket.
+    public void serve(Channel channel, InetSocketAddress remote, InetSocketAddress local) {
+        LiveCounters liveCounters = dispatcher.liveCounters();
+        TlsFiles tls = dispatcher.options().tls();
+        if (tls != null) {
+            channel.pipeline().addLast(tls.context().newHandler(channel.alloc()));
+        }
+        int connected = liveCounters.connections.incrementAndGet();
+        channel.closeFuture().addListener(_ -> liveCounters.connections.decrementAndGet());
+        if (connected > dispatcher.clients().connectionsMax()) {
+            liveCounters.refused.increment();
+            ByteBuf out = channel.alloc().buffer();
+            Reply full = new Reply.Failure("ERR max number of clients reached");
+            ReplyWriter.write(full, Protocol.RESP2, out);
+            channel.writeAndFlush(out).addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
+        liveCounters.accepted.increment();
+        Duration idle = dispatcher.clients().idle();
+        if (idle.isPositive()) {
+            channel.pipeline()
+                    .addLast(new IdleStateHandler(0, 0, idle.toMillis(), TimeUnit.MILLISECONDS));
+        }
+        ClientSession session = dispatcher.newSession(text(remote), text(local));
+        if (isUnprotected(remote.getAddress(), session.user(), tls) && !hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "The Redis client {} of another host is connected without a password or"
+                            + " certificate, as all clients of this port can be. Set a password"
+                            + " with `ACL SETUSER default >PASSWORD`",
+                    session.remote());
+        }
+        dispatcher.clients().add(session, channel);
+        channel.pipeline().addLast(new Connection(dispatcher, executors, session));
+    }
+
+    /// Whether a client is on another host, and needed neither a password nor a certificate.
+    public static boolean isUnprotected(InetAddress client, String user, @Nullable TlsFiles tls) {
+        return !client.isLoopbackAddress()
+                && !user.equals(Users.NONE)
+                && (tls == null || !tls.needsClientCertificates());
+    }
+
+    private static String text(InetSocketAddress address) {
+        return address.getAddress().getHostAddress() + ":" + address.getPort();
+    }
+}

@@ -1,0 +1,48 @@
+package dev.quorate.listener.server;
+
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.UserText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The file of the setting `redis.password-file`.
+final class PasswordFile {
+    private static final int BYTES_MAX = 4_096;
+
+    private PasswordFile() {}
+
+    /// The password, in UTF-8 and without the end of its line; empty if the setting is.
+    ///
+    /// @throws IOException if the file has none; the message never contains its content
+    static Bytes read(QuorateConfig config) throws IOException {
+        String name = config.text(SettingKey.REDIS_PASSWORD_FILE);
+        return name.isEmpty() ? Bytes.EMPTY : read(config.directory().resolve(name));
+    }
+
+    static Bytes read(Path file) throws IOException {
+        String where = SettingKey.REDIS_PASSWORD_FILE.key() + ": " + file;
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new IOException(where + " is no readable file");
+        }
+        List<String> lines;
+        try {
+            lines =
+                    Files.size(file) > BYTES_MAX
+                            ? List.of()
+                            : UserText.decode(Files.readAllBytes(file))
+                                    .lines()
+                                    .filter(line -> !line.isEmpty())
+                                    .toList();
+        } catch (IllegalArgumentException notText) {
+            throw new IOException(where + " is not text: save it as UTF-8", notText);
+        }
+        if (lines.size() != 1) {
+            throw new IOException(where + " must have one line, which is the password");
+        }
+        return Bytes.utf8(lines.getFirst());
+    }
+}

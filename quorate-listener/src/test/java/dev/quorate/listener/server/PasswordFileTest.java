@@ -1,0 +1,39 @@
+package dev.quorate.listener.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PasswordFileTest {
+    @TempDir Path directory;
+
+    @Test
+    void aPasswordIsReadAsEditorsSaveIt() throws IOException {
+        Path file = directory.resolve("password");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.write(file, "\uFEFFgrüne Soße\r\n\r\n".getBytes(charset));
+            assertThat(PasswordFile.read(file)).isEqualTo(Bytes.utf8("grüne Soße"));
+        }
+    }
+
+    @Test
+    void aFileWithoutOnePasswordIsRefused() throws IOException {
+        Path file = directory.resolve("password");
+        assertThatThrownBy(() -> PasswordFile.read(file)).hasMessageContaining("no readable file");
+        for (String content : List.of("", "\n", "secret\nother\n")) {
+            Files.writeString(file, content);
+            assertThatThrownBy(() -> PasswordFile.read(file))
+                    .hasMessageContaining("one line")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+}

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,8 @@ public final class SteppedNode implements Cluster {
     private @Nullable EntityHost entities;
     private @Nullable RemoteCalls remote;
     private long bootEpoch;
+    private LongSupplier correctionMicros = () -> 0;
+    private LongSupplier latestCorrectionMicros = () -> 0;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -144,6 +147,13 @@ public final class SteppedNode implements Cluster {
     public void linkChanged(NodeId peer, boolean up) {
         tracker.linkChanged(peer, up);
         tracker.publish();
+    }
+
+    /// Uses the core's estimates of the cluster's time, as a real node does. Without this, the
+    /// node's own wall clock counts.
+    public void useClusterTime(LongSupplier clusterMicros, LongSupplier latestMicros) {
+        correctionMicros = () -> clusterMicros.getAsLong() - scheduler.wallMicros();
+        latestCorrectionMicros = () -> latestMicros.getAsLong() - scheduler.wallMicros();
     }
 
     /// The state of group 0 that this node has applied.
@@ -286,7 +296,12 @@ public final class SteppedNode implements Cluster {
 
         @Override
         public long clockCorrectionMicros() {
-            return 0;
+            return correctionMicros.getAsLong();
+        }
+
+        @Override
+        public long latestClockCorrectionMicros() {
+            return latestCorrectionMicros.getAsLong();
         }
 
         @Override

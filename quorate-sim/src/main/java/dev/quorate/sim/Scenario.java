@@ -316,6 +316,13 @@ public enum Scenario {
             SimConfig config = draw.shape(usual, Faults.NONE, 1).config();
             return new KeyRotationRun(simulation(draw, config), config, draw.random).play();
         }
+    },
+    /// Clients with sessions take locks through any node, with late and repeated commands.
+    CLIENT_SESSIONS {
+        @Override
+        Simulation play(Draw draw) {
+            return new ClientSessionsRun(label(), draw).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

@@ -1,0 +1,266 @@
+package dev.quorate.sim;
+
+import dev.quorate.core.NodeEffect;
+import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryValue;
+import dev.quorate.node.remote.RemoteCaller;
+import dev.quorate.node.remote.RemoteCoordination;
+import dev.quorate.node.remote.RemoteCoordination.ClaimKind;
+import dev.quorate.node.remote.RemoteError;
+import dev.quorate.sim.workload.SessionCheck;
+import dev.quorate.sim.workload.SessionHolder;
+import dev.quorate.sim.workload.SessionNodes;
+import dev.quorate.sim.world.MachineKind;
+import dev.quorate.sim.world.World;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+
+/// One run of [Scenario#CLIENT_SESSIONS]: clients call each node's [RemoteCoordination].
+final class ClientSessionsRun implements SimApplication {
+    private static final int ROUNDS = 2;
+    private static final int IDLE_SESSIONS = 1_000;
+    private static final int IDLE_SECONDS = 18;
+    private static final long RENEWAL_NANOS = 3_000_000_000L;
+    private static final Duration DEFAULT_LIFETIME = Duration.ofSeconds(15);
+    private static final RemoteCaller USER = new SessionNodes.User("script");
+
+    private final SimCluster cluster;
+    private final Prng random;
+    private final World world;
+    private final Simulation simulation;
+    private final SessionNodes servers;
+    private final SessionCheck check;
+    private final List<NodeId> nodes;
+    private double lateChance;
+    private boolean isRunning = true;
+
+    ClientSessionsRun(String label, Scenario.Draw draw) {
+        random = draw.random;
+        cluster = new SimCluster(label, draw);
+        SimConfig config = SimConfig.ordinary(random.pick(List.of(3, 3, 3, 5)), 1).withReplicas(3);
+        Faults faults =
+                random.pick(
+                        List.of(
+                                Faults.NONE,
+                                Faults.storm(random),
+                                Faults.crashes(random),
+                                Faults.partitions(random),
+                                Faults.badClocks(random)));
+        cluster.create(
+                this,
+                random.chance(0.3) ? config.withFrequentSnapshots(16) : config,
+                faults.withLossesMax(0),
+                24,
+                ClusterVersion.LATEST);
+        simulation = cluster.simulation();
+        nodes = LongStream.rangeClosed(1, cluster.config().nodes()).mapToObj(NodeId::new).toList();
+        world = simulation.node(nodes.getFirst()).world();
+        servers = new SessionNodes(cluster);
+        check = new SessionCheck(world);
+        nodes.forEach(simulation::restart);
+        simulation.runUntil("the founding", simulation::founded, Duration.ofMinutes(1));
+        simulation.run(Duration.ofSeconds(2));
+    }
+
+    Simulation play() {
+        if (random.chance(0.02)) {
+            return playIdleSessions();
+        }
+        for (int clients = 2 + random.nextInt(4); clients > 0; clients--) {
+            SessionHolder.start(
+                    new SessionHolder.Shared(cluster, world, servers, check, () -> isRunning));
+        }
+        if (random.chance(0.1)) {
+            fillQuota();
+        }
+        cutOffWaiter();
+        lateChance = random.pick(List.of(0.0, 0.03, 0.1));
+        servers.delayCommands(lateChance);
+        for (int round = 0; round < ROUNDS; round++) {
+            cluster.storm(1.0 / ROUNDS);
+            simulation.heal();
+            disturbLeader(Duration.ofSeconds(random.pick(List.of(1, 4, 9))));
+        }
+        lateChance = 0;
+        servers.delayCommands(0);
+        // nothing expires while log time is ahead
+        if (!world.clocksJumped()) {
+            long before = check.grants();
+            simulation.runUntil("a lock", () -> check.grants() > before, Duration.ofMinutes(2));
+        }
+        return end();
+    }
+
+    private Simulation end() {
+        isRunning = false;
+        if (!world.clocksJumped()) {
+            cluster.await(
+                    "all of the dead clients to expire", Duration.ofMinutes(3), this::leftovers);
+        }
+        return simulation;
+    }
+
+    private String leftovers() {
+        ClientTable table = check.table();
+        return table.equals(ClientTable.EMPTY.withLastSession(table.lastSession()))
+                        && table.usage().equals(ClientTable.EMPTY.usage())
+                ? ""
+                : table.sessions() + " " + table.holds() + " " + table.usage();
+    }
+
+    private void disturbLeader(Duration span) {
+        NodeId leader = simulation.leader(GroupId.METADATA).orElse(nodes.getFirst());
+        switch (random.nextInt(4)) {
+            case 0 -> simulation.pause(leader, span);
+            case 1 -> simulation.partition(leader);
+            case 2 -> simulation.crash(leader);
+            default -> nodes.forEach(simulation::crash); // the next leader reuses old timestamps
+        }
+        simulation.run(span).heal().run(Duration.ofSeconds(3));
+    }
+
+    private <T> CompletableFuture<T> ended(CompletableFuture<T> call, Duration limit) {
+        simulation.runUntil("a reply", call::isDone, limit);
+        return call;
+    }
+
+    private <T> T result(CompletableFuture<T> call) {
+        if (ended(call, Duration.ofSeconds(3)).isCompletedExceptionally()) {
+            throw cluster.unsafe("a command fails without a fault", call.exceptionNow());
+        }
+        return call.resultNow();
+    }
+
+    private void requireError(CompletableFuture<?> call, RemoteError.Code code) {
+        if (!ended(call, Duration.ofMillis(2_600)).isCompletedExceptionally()
+                || RemoteError.of(call.exceptionNow()).code() != code) {
+            throw cluster.unsafe("a command should end with " + code + ": " + call);
+        }
+    }
+
+    /// A greedy user takes all that it can get. The other clients must not notice.
+    private void fillQuota() {
+        RemoteCoordination node = servers.of(random.pick(nodes));
+        RemoteCaller greedy = new SessionNodes.User("greedy");
+        long session = result(node.open(greedy, DEFAULT_LIFETIME)).session();
+        String value = "x".repeat(RegistryValue.BYTES_MAX);
+        int fitting = ClientTable.BYTES_MAX / ClientTable.SHARES / value.length() - 1;
+        for (int number = 1; number <= fitting + 1; number++) {
+            var call =
+                    node.claim(
+                            greedy, session, number, ClaimKind.SERVICE, "s", value, Duration.ZERO);
+            if (number <= fitting) {
+                result(call);
+            } else {
+                requireError(call, RemoteError.Code.LIMIT);
+            }
+        }
+        simulation.run(Duration.ofSeconds(1));
+        var _ = result(node.close(greedy, session).thenApply(_ -> true));
+    }
+
+    /// A node that loses group 0 ends a long wait soon.
+    private void cutOffWaiter() {
+        NodeId id = random.pick(nodes);
+        RemoteCoordination node = servers.of(id);
+        long session = result(node.open(USER, DEFAULT_LIFETIME)).session();
+        for (int number = 1; number <= 2; number++) {
+            result(node.claim(USER, session, number, ClaimKind.LOCK, "cut", "", Duration.ZERO));
+        }
+        var waiting = node.await(USER, session, 2, Duration.ofMinutes(1));
+        simulation.run(Duration.ofMillis(random.nextInt(3_000)));
+        if (waiting.isDone()) {
+            throw cluster.unsafe("a wait has ended without a cause: " + waiting);
+        }
+        simulation.partition(id);
+        requireError(waiting, RemoteError.Code.TRYAGAIN);
+        simulation.heal();
+    }
+
+    /// Many sessions that only renew cost each node one entry per second.
+    Simulation playIdleSessions() {
+        List<CompletableFuture<RemoteCoordination.OpenedSession>> opened = new ArrayList<>();
+        for (int i = 0; i < IDLE_SESSIONS; i++) {
+            opened.add(servers.of(random.pick(nodes)).open(USER, DEFAULT_LIFETIME));
+            simulation.run(Duration.ofMillis(1));
+        }
+        for (var call : opened) {
+            long session = result(call).session();
+            cluster.after(random.nextInt(3_000) * 1_000_000L, () -> renew(session));
+        }
+        long before = simulation.committed(GroupId.METADATA);
+        simulation.run(Duration.ofSeconds(IDLE_SECONDS));
+        long entries = simulation.committed(GroupId.METADATA) - before;
+        if (entries > (long) nodes.size() * IDLE_SECONDS
+                || check.table().usage().sessions() != IDLE_SESSIONS) {
+            throw cluster.unsafe(
+                    "%d sessions are left after %d entries in %d s"
+                            .formatted(check.table().usage().sessions(), entries, IDLE_SECONDS));
+        }
+        return end();
+    }
+
+    private void renew(long session) {
+        if (isRunning) {
+            var _ = servers.of(random.pick(nodes)).renew(USER, session, /* isUrgent= */ false);
+            cluster.after(RENEWAL_NANOS, () -> renew(session));
+        }
+    }
+
+    @Override
+    public void started(NodeId node, MetadataView view) {
+        servers.started(simulation.node(node), view);
+    }
+
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        if (effect instanceof NodeEffect.MetadataChanged(var _, MetadataView after)) {
+            check.applied(after);
+        } else if (effect instanceof NodeEffect.MetadataApplied(var _, var state)) {
+            check.applied(state.view());
+        }
+        servers.effect(node, effect);
+    }
+
+    @Override
+    public boolean delays(NodeId from, NodeId to, PeerMessage message) {
+        if (!(message instanceof PeerMessage.Forward || message instanceof PeerMessage.Answer)
+                || !random.chance(lateChance)) {
+            return false;
+        }
+        world.events.after(
+                random.between(Duration.ZERO, Duration.ofSeconds(12)),
+                () -> simulation.node(to).post(new NodeInput.Received(from, message)));
+        return true;
+    }
+
+    @Override
+    public void crashed(NodeId node) {
+        servers.crashed(node);
+    }
+
+    @Override
+    public StoredMachine create(GroupId group) {
+        return MachineKind.REGISTERS.create(group);
+    }
+
+    @Override
+    public long snapshotHash(Bytes snapshot) {
+        return MachineKind.REGISTERS.snapshotHash(snapshot);
+    }
+
+    @Override
+    public int versionOf(Bytes command) {
+        return ClusterVersion.V1;
+    }
+}

@@ -23,6 +23,7 @@ import dev.quorate.admin.http.ForwardingService;
 import dev.quorate.admin.http.GroupsService;
 import dev.quorate.admin.http.HistoryService;
 import dev.quorate.admin.http.HttpService;
+import dev.quorate.admin.http.LocksService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
 import dev.quorate.admin.http.PlacementService;
@@ -137,6 +138,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 history,
                                 doctor,
                                 new EntitiesService(node),
+                                new LocksService(node),
                                 new EventsService(self, events::latest, peers),
                                 new ClusterBackupsService(node, peers));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);

@@ -19,6 +19,7 @@ import dev.quorate.app.cli.JoinCommand;
 import dev.quorate.app.cli.JournalCommand;
 import dev.quorate.app.cli.LeaveCommand;
 import dev.quorate.app.cli.LockCommand;
+import dev.quorate.app.cli.LocksCommand;
 import dev.quorate.app.cli.NodesCommand;
 import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
@@ -86,6 +87,7 @@ public final class Main implements Runnable {
                     WhyCommand.class,
                     SlowLogCommand.class,
                     TransactionsCommand.class,
+                    LocksCommand.class,
                     QueriesCommand.class,
                     EntityCommand.class,
                     LockCommand.class,

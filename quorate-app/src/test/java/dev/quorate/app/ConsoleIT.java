@@ -13,6 +13,7 @@ import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.admin.http.EventsService;
+import dev.quorate.admin.http.LocksService;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.admin.http.TransactionsDocument;
@@ -149,6 +150,7 @@ class ConsoleIT {
     /// A transaction is too short to be seen reliably, so the page also gets a document with one.
     private void verifyActivity() throws IOException {
         verifyEntities();
+        verifyLocks();
         visit("activity", "#queries", "No query is running");
         browser.run(
                 """
@@ -223,6 +225,28 @@ class ConsoleIT {
                                                 ""))));
         awaitText("#entities", MARKUP + " (idempotency keys)1,200");
         verifyLayout("entities");
+    }
+
+    /// Users choose the names and values, so the page also gets a document with markup.
+    private void verifyLocks() throws IOException {
+        visit("locks", "#timed", "No timed lock is held");
+        var claim =
+                new LocksService.ListedClaim("lock", MARKUP, "holds", 7, "shop#17", MARKUP, 9_000);
+        var timed = new LocksService.ListedTimedLock(MARKUP, 8, "shop", "h", 9_000);
+        browser.run(
+                """
+                const real = window.fetch;
+                window.fetch = async (path, options) =>
+                    path === 'v1/locks' ? Response.json(%s) : real(path, options);
+                dispatchEvent(new Event('hashchange'));
+                """
+                        .formatted(
+                                ReportJson.write(
+                                        new LocksService.LocksDocument(
+                                                1, 1, 1, List.of(claim), List.of(timed)))));
+        awaitText("#claims", MARKUP + "holds7shop#179 s" + MARKUP);
+        awaitText("#timed", MARKUP + "8shop");
+        verifyLayout("locks");
     }
 
     private void verifySlowLog(ReadyFile ready) throws IOException {

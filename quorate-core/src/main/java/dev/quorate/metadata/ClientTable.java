@@ -37,6 +37,10 @@ public final class ClientTable {
         Usage plus(int moreSessions, long moreBytes) {
             return new Usage(sessions + moreSessions, bytes + moreBytes);
         }
+
+        double part() {
+            return Math.max((double) sessions / SESSIONS_MAX, (double) bytes / BYTES_MAX);
+        }
     }
 
     /// The key of every index; an index leaves the parts empty that it does not need.
@@ -186,6 +190,15 @@ public final class ClientTable {
     /// What one user takes.
     public Usage usage(String user) {
         return quotas.of(user);
+    }
+
+    /// The used part of the fullest quota or share, from 0 to 1.
+    double used() {
+        double fullest = quotas.all.part();
+        for (Usage user : quotas.byUser.values()) {
+            fullest = Math.max(fullest, user.part() * SHARES);
+        }
+        return Math.min(1, fullest);
     }
 
     /// A copy with a new or changed session.

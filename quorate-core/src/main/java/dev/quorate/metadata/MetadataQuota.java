@@ -12,7 +12,9 @@ public enum MetadataQuota {
             "End the drains of dropped objects with leases().allow; otherwise they last 50"
                     + " minutes."),
     SETTINGS("Delete unused settings and users."),
-    CATALOG("Propose a checkpoint of the catalog.");
+    CATALOG("Propose a checkpoint of the catalog."),
+    /// Sessions, claims and timed locks: the whole quota or one user's share, whichever is fuller.
+    CLIENTS("Close the sessions and locks of clients that are not needed; see `quorate locks`.");
 
     private final String remedy;
 
@@ -51,6 +53,7 @@ public enum MetadataQuota {
                                             .count()
                             / DescriptorTable.drainsMax(view.version());
             case SETTINGS -> (double) view.settings().size() / ClusterSettings.COUNT_MAX;
+            case CLIENTS -> view.registry().clients().used();
             case CATALOG -> (double) view.catalog().bytes() / CatalogHistory.BYTES_MAX;
         };
     }

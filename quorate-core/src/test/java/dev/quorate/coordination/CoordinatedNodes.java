@@ -73,7 +73,7 @@ final class CoordinatedNodes {
         return state.view();
     }
 
-    private long micros() {
+    long micros() {
         return 1_800_000_000_000_000L + millis * 1_000;
     }
 

@@ -158,6 +158,15 @@ public final class AdminApi {
                             EntitiesService.EntityDocument.class,
                             "Reads one entity");
 
+    public static final AdminRoute<NoFields, LocksService.LocksDocument> LOCKS =
+            get(
+                            "/v1/locks",
+                            VIEWER,
+                            LocksService.LocksDocument.class,
+                            "Holders and waiters of locks and elections, announcements and timed"
+                                    + " locks")
+                    .parameter("name", "query", "string", "only this name");
+
     public static final AdminRoute<NoFields, HistoryDocument> HISTORY =
             get(
                             "/v1/history",

@@ -27,6 +27,7 @@ final class ConsoleFiles implements HttpService {
                     "events",
                     "format",
                     "group",
+                    "locks",
                     "map",
                     "node",
                     "overview",

@@ -24,8 +24,34 @@ final class ProblemMetrics {
                             Kind.GAUGE,
                             List.of("quota"),
                             "Used part of each quota in group 0: locks, sequences, leases, drains,"
-                                    + " settings, catalog.",
+                                    + " settings, catalog, clients.",
                             ProblemMetrics::quotas),
+                    new Metric(
+                            "quorate_client_sessions",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Sessions that clients have for their locks, in the whole cluster.",
+                            from ->
+                                    List.of(
+                                            Sample.of(
+                                                    from.metadata()
+                                                            .registry()
+                                                            .clients()
+                                                            .usage()
+                                                            .sessions()))),
+                    new Metric(
+                            "quorate_client_claims",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Locks, candidacies and announcements of clients, held or waiting, in"
+                                    + " the whole cluster.",
+                            from ->
+                                    List.of(
+                                            Sample.of(
+                                                    from.metadata()
+                                                            .registry()
+                                                            .clients()
+                                                            .claimCount()))),
                     new Metric(
                             "quorate_tls_expiration_timestamp_seconds",
                             Kind.GAUGE,

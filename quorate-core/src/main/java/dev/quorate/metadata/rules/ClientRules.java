@@ -212,7 +212,10 @@ public final class ClientRules {
             return own.isHeld(draft.nowMicros) ? MetadataDraft.APPLIED : holdEnded();
         }
         TimedHold newest = table.newestHold(hold.name());
-        if (own != null || (newest != null && newest.isHeld(draft.nowMicros))) {
+        // two holders in one batch would have the same token
+        if (own != null
+                || (newest != null
+                        && (newest.isHeld(draft.nowMicros) || newest.token() == token(draft)))) {
             return ClaimRefusal.HELD.because("another holder has the timed lock");
         }
         if (draft.nowMicros - hold.sentMicros() > UNDER_WAY_MICROS_MAX) {

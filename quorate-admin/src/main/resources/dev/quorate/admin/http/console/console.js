@@ -6,6 +6,7 @@ import {backupsPage} from './console/backups.js';
 import {update} from './console/dom.js';
 import {eventsPage} from './console/events.js';
 import {groupPage} from './console/group.js';
+import {locksPage} from './console/locks.js';
 import {nodePage} from './console/node.js';
 import {overviewPage} from './console/overview.js';
 import {rereadSlowLog, slowLogPage} from './console/slowlog.js';
@@ -13,7 +14,7 @@ import {rereadSlowLog, slowLogPage} from './console/slowlog.js';
 const PERIOD_MS = 3000;
 const PAGES = new Map([
   ['nodes', nodePage], ['groups', groupPage], ['activity', activityPage], ['entities', entitiesPage],
-  ['events', eventsPage], ['slowlog', slowLogPage], ['backups', backupsPage]]);
+  ['locks', locksPage], ['events', eventsPage], ['slowlog', slowLogPage], ['backups', backupsPage]]);
 
 const byId = id => document.getElementById(id);
 const main = document.querySelector('main');

@@ -1,0 +1,289 @@
+package dev.quorate.metadata.rules;
+
+import static dev.quorate.metadata.Samples.n;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.backup.SavedMetadata;
+import dev.quorate.metadata.ClaimRefusal;
+import dev.quorate.metadata.ClaimSession;
+import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.ClientChange.Close;
+import dev.quorate.metadata.ClientChange.Hold;
+import dev.quorate.metadata.ClientChange.Release;
+import dev.quorate.metadata.ClientChange.Renew;
+import dev.quorate.metadata.ClientChange.Renewal;
+import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.Founding;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataOutcome;
+import dev.quorate.metadata.MetadataQuota;
+import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.Samples;
+import dev.quorate.metadata.TimedHold;
+import dev.quorate.metadata.UnknownFields;
+import dev.quorate.metadata.WireRange;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// The sessions, claims and timed locks of clients in group 0.
+class ClientRulesTest {
+    private static final long SECOND = 1_000_000;
+    private static final Bytes LARGE = Bytes.wrap(new byte[RegistryValue.BYTES_MAX]);
+
+    private MetadataState state = Samples.founded(3, 2, 3);
+    private long nowMicros = 100 * SECOND;
+    private long nonce;
+
+    /// Applies an entry, and returns the cause of its rejection.
+    private @Nullable ClaimRefusal apply(MetadataEntry entry) {
+        MetadataState.Step step = state.apply(state.index() + 1, nowMicros, entry);
+        state = step.state();
+        if (step.outcome() instanceof MetadataOutcome.Rejected(_, String sentence)) {
+            assertThat(ClaimRefusal.in(sentence)).as(sentence).isNotNull();
+            return ClaimRefusal.in(sentence);
+        }
+        return null;
+    }
+
+    private ClientTable table() {
+        return state.view().registry().clients();
+    }
+
+    private long open(String user) {
+        assertThat(apply(new ClientChange.Open(user, ++nonce, 5 * SECOND))).isNull();
+        return table().lastSession();
+    }
+
+    private static MetadataEntry claim(String user, long session, long number, Bytes value) {
+        return new ClientChange.Claim(
+                user, session, number, "lock", "report", value, n(1), UnknownFields.NONE);
+    }
+
+    private static MetadataEntry claim(long session, long number) {
+        return claim("shop", session, number, Bytes.EMPTY);
+    }
+
+    private Hold hold(String holder, long number, long seconds) {
+        return new Hold("shop", "job", holder, number, seconds * SECOND, nowMicros);
+    }
+
+    private void expire() {
+        ClientRules.expired(state.view(), nowMicros).forEach(this::apply);
+    }
+
+    @Test
+    void oneRenewalHasAResultForEachSessionAndRevivesNone() {
+        long expired = open("shop");
+        long closed = open("shop");
+        apply(new Close("shop", closed));
+        nowMicros += 3 * SECOND;
+        long live = open("shop");
+        nowMicros += 2 * SECOND;
+
+        assertThat(
+                        apply(
+                                new Renew(
+                                        List.of(
+                                                new Renewal("shop", expired),
+                                                new Renewal("shop", closed),
+                                                new Renewal("shop", live)))))
+                .isNull();
+
+        assertThat(table().sessions()).extracting(ClaimSession::id).containsExactly(live);
+        assertThat(table().session(live).expiresAtMicros()).isEqualTo(nowMicros + 5 * SECOND);
+        assertThat(apply(claim(expired, 1))).isEqualTo(ClaimRefusal.ENDED);
+    }
+
+    @Test
+    void aRepeatedOpeningOrClaimChangesNothing() {
+        long session = open("shop");
+        apply(claim(session, 1));
+        apply(claim(session, 2));
+        ClientTable before = table();
+
+        assertThat(apply(new ClientChange.Open("shop", nonce, 5 * SECOND))).isNull();
+        assertThat(apply(claim(session, 1))).isNull();
+
+        assertThat(table()).isEqualTo(before);
+        assertThat(table().claim(session, 1).token()).isLessThan(table().claim(session, 2).token());
+    }
+
+    @Test
+    void aLateCopyOfAReleasedClaimIsRefused() {
+        long session = open("shop");
+        apply(claim(session, 1));
+        apply(new Release("shop", session, 1));
+        assertThat(apply(claim(session, 1))).isEqualTo(ClaimRefusal.RELEASED);
+
+        // a release that overtakes its claim
+        apply(new Release("shop", session, 2));
+        assertThat(apply(claim(session, 2))).isEqualTo(ClaimRefusal.RELEASED);
+        assertThat(table().claims()).isEmpty();
+    }
+
+    @Test
+    void anotherUserCannotUseASessionOrATimedLock() {
+        long session = open("shop");
+        apply(claim(session, 1));
+        apply(hold("a", 0, 9));
+        ClientTable before = table();
+        nowMicros += SECOND;
+
+        assertThat(apply(claim("mail", session, 2, Bytes.EMPTY))).isEqualTo(ClaimRefusal.NOPERM);
+        assertThat(apply(new Release("mail", session, 1))).isEqualTo(ClaimRefusal.NOPERM);
+        assertThat(apply(new Close("mail", session))).isEqualTo(ClaimRefusal.NOPERM);
+        assertThat(apply(new Hold("mail", "job", "a", 1, 0, nowMicros)))
+                .isEqualTo(ClaimRefusal.NOPERM);
+        assertThat(apply(new Hold("mail", "job", "a", 0, 1, nowMicros)))
+                .isEqualTo(ClaimRefusal.HELD);
+        apply(new Renew(List.of(new Renewal("mail", session))));
+
+        assertThat(table()).isEqualTo(before);
+    }
+
+    private long fill(String user) {
+        long session = open(user);
+        long number = 1;
+        for (Bytes value : List.of(LARGE, Bytes.EMPTY)) {
+            while (apply(claim(user, session, number, value)) == null) {
+                number++;
+            }
+        }
+        return session;
+    }
+
+    @Test
+    void oneUserGetsOnlyItsShareOfClaims() {
+        long session = fill("greedy");
+
+        assertThat(table().usage().bytes()).isLessThanOrEqualTo(ClientTable.BYTES_MAX / 4);
+        assertThat(apply(new Hold("greedy", "a long name", "holder", 0, 1, nowMicros)))
+                .isEqualTo(ClaimRefusal.LIMIT);
+        assertThat(apply(claim(open("shop"), 1))).isNull();
+        apply(new Close("greedy", session));
+        assertThat(table().usage("greedy")).isEqualTo(ClientTable.EMPTY.usage());
+    }
+
+    @Test
+    void oneUserGetsOnlyItsShareOfSessions() {
+        for (int i = 0; i < ClientTable.SESSIONS_MAX / 4; i++) {
+            open("greedy");
+        }
+
+        assertThat(apply(new ClientChange.Open("greedy", -1, 5 * SECOND)))
+                .isEqualTo(ClaimRefusal.LIMIT);
+        assertThat(MetadataQuota.CLIENTS.used(state.view(), nowMicros)).isEqualTo(1);
+        assertThat(open("shop")).isPositive();
+    }
+
+    @Test
+    void allClientsTogetherLeaveTheLocksOfNodes() {
+        List.of("a", "b", "c", "d", "e").forEach(this::fill);
+        NodeBoot boot = new NodeBoot(n(1), 0);
+        apply(new RegistryChange.KeepSession(boot, SECOND));
+
+        assertThat(table().usage().bytes()).isLessThanOrEqualTo(ClientTable.BYTES_MAX);
+        assertThat(apply(new RegistryChange.Put(new RegistryKey("lock", "x", "m"), LARGE, boot, 0)))
+                .isNull();
+        assertThat(apply(new Hold("", "a long name", "holder", 0, 1, nowMicros))).isNull();
+    }
+
+    @Test
+    void oneEntryRemovesAllThatHasExpiredAndNothingElse() {
+        apply(claim(open("shop"), 1));
+        apply(claim(open("shop"), 1));
+        nowMicros += 4 * SECOND;
+        long live = open("shop");
+        assertThat(ClientRules.expired(state.view(), nowMicros)).isEmpty();
+        nowMicros += SECOND;
+
+        expire();
+
+        assertThat(table().sessions()).extracting(ClaimSession::id).containsExactly(live);
+        assertThat(table().claims()).isEmpty();
+        assertThat(table().usage()).isEqualTo(new ClientTable.Usage(1, 0));
+    }
+
+    @Test
+    void aLateKeepNeitherShortensNorRevivesATimedLock() {
+        apply(hold("a", 0, 5));
+        apply(hold("a", 2, 20));
+
+        assertThat(apply(hold("a", 1, 0))).isNull();
+        nowMicros += 19 * SECOND;
+        assertThat(apply(hold("b", 0, 5))).isEqualTo(ClaimRefusal.HELD);
+        nowMicros += SECOND;
+        assertThat(apply(hold("a", 3, 20))).isEqualTo(ClaimRefusal.ENDED);
+        assertThat(apply(hold("b", 0, 5))).isNull();
+        assertThat(table().hold("job", "b").token())
+                .isGreaterThan(table().hold("job", "a").token());
+    }
+
+    @Test
+    void aLateHoldDoesNotTakeAReleasedLockAgain() {
+        Hold first = hold("a", 0, 500);
+        apply(first);
+        apply(hold("a", 1, 0));
+        assertThat(apply(hold("a", 1, 0))).as("the release, repeated").isNull();
+
+        assertThat(apply(first)).isEqualTo(ClaimRefusal.ENDED);
+        nowMicros += TimedHold.KEPT_MICROS;
+        expire();
+        assertThat(apply(first)).isEqualTo(ClaimRefusal.LATE);
+        assertThat(table()).isEqualTo(ClientTable.EMPTY);
+    }
+
+    @Test
+    void anOldTimestampDoesNotShortenATimedLock() {
+        apply(new Hold("shop", "job", "a", 0, 5 * SECOND, nowMicros + 60 * SECOND));
+
+        assertThat(table().hold("job", "a").endsAtMicros()).isEqualTo(nowMicros + 65 * SECOND);
+    }
+
+    @Test
+    void aRecoveryEndsAllSessionsAndRepeatsNoLostId() {
+        state = new MetadataState(clusterAtLatestVersion());
+        open("shop");
+        MetadataState survivor = state;
+        nowMicros += SECOND;
+        long lost = open("shop");
+
+        state = survivor;
+        nowMicros -= SECOND;
+        IssuedNumbers.skipping(state.view()).forEach(this::apply);
+        ClientRules.afterLoss(state.view()).forEach(this::apply);
+
+        assertThat(table().sessions()).isEmpty();
+        assertThat(open("shop")).isGreaterThan(lost);
+    }
+
+    @Test
+    void aBackupHasNoSessionsAndALaterClusterRepeatsNoId() {
+        MetadataState empty = state;
+        open("shop");
+        long old = open("shop");
+        assertThat(SavedMetadata.of(state.view()).isUsed()).isFalse();
+
+        state = empty;
+        nowMicros += SECOND;
+
+        assertThat(open("shop")).isGreaterThan(old);
+    }
+
+    private static MetadataView clusterAtLatestVersion() {
+        NodeInfo node = Samples.node(1).withWire(new WireRange(1, ClusterVersion.LATEST));
+        return Samples.applied(
+                        MetadataState.EMPTY, Founding.batch(Samples.CLUSTER, List.of(node), 1, 1))
+                .view();
+    }
+}

@@ -29,7 +29,8 @@ module dev.quorate.core {
             dev.quorate.sim;
     exports dev.quorate.enrolment to
             dev.quorate.node,
-            dev.quorate.sim;
+            dev.quorate.sim,
+            dev.quorate.transport;
     exports dev.quorate.feed to
             dev.quorate.node,
             dev.quorate.sim;

@@ -32,6 +32,8 @@ module dev.quorate.node {
             dev.quorate.entities,
             dev.quorate.listener,
             dev.quorate.sim;
+    exports dev.quorate.node.formation to
+            quorate.app;
     exports dev.quorate.node.health to
             com.fasterxml.jackson.databind,
             dev.quorate.admin,

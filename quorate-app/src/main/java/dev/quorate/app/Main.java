@@ -26,6 +26,7 @@ import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.app.cli.RecoverCommand;
 import dev.quorate.app.cli.RestoreCommand;
 import dev.quorate.app.cli.SafeToStopCommand;
+import dev.quorate.app.cli.SecretCommand;
 import dev.quorate.app.cli.SlowLogCommand;
 import dev.quorate.app.cli.StartCommand;
 import dev.quorate.app.cli.StatusCommand;
@@ -100,6 +101,7 @@ public final class Main implements Runnable {
                     LeaveCommand.class,
                     CertCommand.class,
                     TokenCommand.class,
+                    SecretCommand.class,
                     ConfigCommand.class,
                     JournalCommand.class,
                     RecoverCommand.class,

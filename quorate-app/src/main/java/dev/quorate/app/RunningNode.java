@@ -168,7 +168,7 @@ public final class RunningNode implements AutoCloseable {
                 : AdminTlsFiles.listener(address(files.listen()), config.directory(), files);
     }
 
-    private static InetSocketAddress address(String text) {
+    static InetSocketAddress address(String text) {
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replace("[", "").replace("]", "");
         InetSocketAddress address =

@@ -51,6 +51,9 @@ public final class CertificatePolicy {
         if (info == null || view.isRevoked(caller)) {
             return caller + " is not a node of this cluster, or its key was revoked";
         }
+        if (info.isObserver()) {
+            return caller + " is an observer, and never gets the key of an authority";
+        }
         if (!holdsMetadata(view, caller) || info.state() != NodeState.ACTIVE) {
             return caller + " holds no replica of group 0, and only such nodes issue certificates";
         }

@@ -1,16 +1,18 @@
 package dev.quorate.enrolment;
 
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.SortedMap;
 
-/// The data that a new node sends when it presents a join token.
+/// The data that a new node sends when it presents a join token or the cluster's secret.
 ///
-/// @param tokenHash SHA-256 of the presented secret
+/// @param tokenHash SHA-256 of the presented token's secret; empty without a token
 /// @param spkiSha256 hash of the key whose possession was proved
 /// @param links `host:port` for connections from peers
 /// @param client `host:port` for clients; may be empty
@@ -25,6 +27,19 @@ public record Claim(
         SortedMap<String, String> addresses,
         SortedMap<String, String> labels,
         WireRange wire) {
+    /// Whether the node must never vote.
+    boolean isObserver() {
+        return NodeInfo.NO.equals(labels.get(NodeInfo.VOTER));
+    }
+
+    /// Why the cluster cannot have a node with this role; empty if it can.
+    String roleRefusal(MetadataView view) {
+        return isObserver() && !ClusterFeature.OBSERVERS.isIn(view.version())
+                ? "an observer can join once the upgrade of the cluster is finalized: older nodes"
+                      + " would let it vote"
+                : "";
+    }
+
     /// The new node's record in group 0.
     NodeInfo node(NodeId id) {
         return new NodeInfo(

@@ -34,7 +34,11 @@ public record NodeInfo(
     /// maintenance. Builds that do not know it ignore it.
     public static final String LEADER = "leader";
 
-    /// See [#LEADER].
+    /// Label of an observer, with the value [#NO]: a node that never votes and never gets the CA's
+    /// key.
+    public static final String VOTER = "voter";
+
+    /// See [#LEADER] and [#VOTER].
     public static final String NO = "no";
 
     /// Maximum number of addresses, and of labels.
@@ -76,6 +80,11 @@ public record NodeInfo(
     /// Whether the node hands over its leaderships and gets none.
     public boolean isDrained() {
         return NO.equals(labels.get(LEADER));
+    }
+
+    /// Whether the node only follows group 0, and has no other replica.
+    public boolean isObserver() {
+        return NO.equals(labels.get(VOTER));
     }
 
     /// A copy in another state.

@@ -33,16 +33,19 @@ final class NodeInventory {
             }
             if (!silence.lost().contains(node.id()) && !view.isRevoked(node.id())) {
                 present.add(node.id());
-                if (takesReplicas(node.state())) {
+                if (takesReplicas(node.state()) && !node.isObserver()) {
                     usable.add(node.id());
                 }
             }
         }
     }
 
-    /// Number of nodes that are lost or revoked.
-    int lostCount() {
-        return view.topology().nodes().size() - present.size();
+    /// Whether half of the nodes or more are lost or revoked. Observers do not count: they come and
+    /// go with their applications.
+    boolean isHalfLost() {
+        List<NodeInfo> nodes =
+                view.topology().nodes().stream().filter(node -> !node.isObserver()).toList();
+        return 2 * nodes.stream().filter(node -> !isPresent(node.id())).count() >= nodes.size();
     }
 
     /// Nodes whose replicas are kept, ascending.

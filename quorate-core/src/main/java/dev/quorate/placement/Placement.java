@@ -61,7 +61,7 @@ public final class Placement {
     public static List<PlacementStep> next(
             MetadataView view, SilentNodes silence, ClusterLoad load, PlacementOptions options) {
         NodeInventory inventory = new NodeInventory(view, silence);
-        boolean tooManyLost = 2 * inventory.lostCount() >= view.topology().nodes().size();
+        boolean tooManyLost = inventory.isHalfLost();
         if (!view.founded()) {
             return List.of();
         }

@@ -88,6 +88,8 @@ public enum ClusterFeature {
     KEY_ROTATION(ClusterVersion.V5),
     /// The commands `Q.*` of clients that are not nodes.
     CLIENT_COMMANDS(ClusterVersion.V5),
+    /// Nodes that never vote and never get the CA's key.
+    OBSERVERS(ClusterVersion.V5),
     /// Messages and rows of entities.
     ENTITIES(ClusterVersion.V5),
     /// Sessions and claims of clients, and timed locks.

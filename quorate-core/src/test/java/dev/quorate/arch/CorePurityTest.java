@@ -46,7 +46,7 @@ class CorePurityTest {
             read: api transaction
             check: api metadata raft
             placement: metadata
-            enrolment: api metadata
+            enrolment: api metadata placement
             coordination: api metadata
             feed: metadata
             session: api check raft read shard transaction

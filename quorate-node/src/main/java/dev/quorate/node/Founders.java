@@ -105,7 +105,12 @@ public final class Founders {
     public static ClusterId prepare(Plan plan) throws IOException {
         requireBlank(plan.founders());
         for (Founder founder : plan.founders()) {
-            SettingsFile.check(founder.directory(), settings(founder));
+            if (SettingsFile.check(founder.directory(), settings(founder))
+                    .formation()
+                    .isObserver()) {
+                throw new IllegalArgumentException(
+                        "a founder votes, so its cluster.role cannot be observer");
+            }
         }
         ClusterId cluster = newClusterId();
         boolean linked = plan.founders().stream().noneMatch(one -> one.links().isEmpty());

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares a directory for a new node of an existing cluster, with a join token. Used by `quorate
@@ -106,7 +105,7 @@ public final class Joiner {
         if (!Files.exists(directory.joining())) {
             return false;
         }
-        deleteTree(home.resolve(TLS));
+        directory.deleteKeys();
         Files.deleteIfExists(home.resolve(QuorateConfig.FILE));
         // last: while the mark exists, an interrupted cancellation can be repeated
         directory.endJoining();
@@ -150,7 +149,7 @@ public final class Joiner {
                 return;
             }
             // the cluster may have registered the old key for a node that never started
-            deleteTree(root.resolve(TLS));
+            directory.deleteKeys();
         } else if (!directory.isBlank() || Files.exists(root.resolve(TLS))) {
             throw new StartRefused(root + " already contains a node; nothing was changed");
         }
@@ -171,11 +170,13 @@ public final class Joiner {
         SettingsFile.putUnlessEmpty(addresses, "admin", plan.admin());
         SettingsFile.putUnlessEmpty(
                 addresses, "enrol", plan.settings().getOrDefault("enrol.listen", ""));
+        SortedMap<String, String> labels = new TreeMap<>(plan.labels());
+        labels.putAll(QuorateConfig.load(plan.directory()).formation().labels());
         return new Announcement(
                 plan.links(),
                 plan.redis(),
                 addresses,
-                new TreeMap<>(plan.labels()),
+                labels,
                 ClusterCatalog.SUPPORTED.min(),
                 ClusterCatalog.SUPPORTED.max());
     }
@@ -187,19 +188,5 @@ public final class Joiner {
         }
         peers.put(self, new KnownPeer(self, enrolled.identity().spkiSha256(), plan.links()));
         return new ArrayList<>(peers.values());
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (!Files.exists(tree)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(tree)) {
-            all = new ArrayList<>(walk.toList());
-        }
-        Collections.reverse(all);
-        for (Path path : all) {
-            Files.deleteIfExists(path);
-        }
     }
 }

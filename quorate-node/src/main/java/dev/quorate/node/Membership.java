@@ -172,6 +172,10 @@ public final class Membership {
     /// @throws MembershipRefused if there is no such node, or group 0 does not answer
     public SortedMap<String, String> label(NodeId node, Map<String, String> changes) {
         String unchanged = "The labels of " + node + " were not changed";
+        if (changes.containsKey(NodeInfo.VOTER)) {
+            throw new MembershipRefused(
+                    unchanged + ": the label voter follows from cluster.role when a node joins.");
+        }
         while (true) {
             MetadataView view = current(unchanged);
             SortedMap<String, String> labels = new TreeMap<>(known(view, node).labels());

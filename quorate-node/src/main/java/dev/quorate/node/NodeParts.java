@@ -68,6 +68,7 @@ import dev.quorate.swim.SwimConfig;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transport.Links;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -185,6 +186,7 @@ final class NodeParts {
         security = start.security(catalog, peers, port);
         if (security != null) {
             register("identity", security::close, "reactor", "links", "peers");
+            security.admitBySecret(start.config(), this::isHeard);
         }
         serviceUpgrade = startServiceUpgrade(factory);
         registration.start(serviceUpgrade::isAnnounced);
@@ -322,6 +324,11 @@ final class NodeParts {
     private StatusReporter reporter() {
         return new StatusReporter(
                 catalog, startedNanos, view, port, reactor, journal, adapter, traces, subsystems);
+    }
+
+    private boolean isHeard(NodeId peer) {
+        ClusterView.Node seen = view.view().node(peer);
+        return seen != null && (seen.linkUp() || seen.reach() == ClusterView.Reach.ALIVE);
     }
 
     private void stopReactor() {

@@ -46,6 +46,7 @@ import dev.quorate.transport.NettyVersion;
 import dev.quorate.transport.NodeIdentity;
 import dev.quorate.transport.PeerDiscovery;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.wire.PeerMessage;
@@ -76,6 +77,12 @@ final class NodeStart {
         this.network = network;
         directory = new NodeDirectory(config.directory());
         decision = directory.decide();
+        ClusterId expected = config.formation().cluster();
+        if (expected != null && !expected.equals(decision.cluster())) {
+            throw new StartRefused(
+                    "%s belongs to cluster %s, but cluster.id is %s"
+                            .formatted(config.directory(), decision.cluster(), expected));
+        }
         boolean linked = !config.links().listen().isEmpty();
         String wrong = linked ? NettyVersion.problem() : "";
         if (!wrong.isEmpty()) {
@@ -85,6 +92,10 @@ final class NodeStart {
         identity = issuers == null ? null : identity(config);
         directory.requireKey(
                 decision, identity == null ? Bytes.EMPTY : identity.now().spkiSha256());
+    }
+
+    QuorateConfig config() {
+        return config;
     }
 
     Network network() {

@@ -142,6 +142,11 @@ public final class Quorate implements Cluster, AutoCloseable {
         }
     }
 
+    /// Begins to configure a node with its data in `directory`, which may be empty.
+    public static QuorateBuilder builder(Path directory) {
+        return new QuorateBuilder(directory);
+    }
+
     /// Starts the node in the configuration's directory: founds its cluster if there is a founding
     /// ticket, otherwise restarts. Returns before the node is ready: see [#awaitReady].
     ///
@@ -191,6 +196,18 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @throws StartRefused if the node must not start or did not become ready
     public static Quorate startSingle(Path directory, StateMachineFactory factory) {
+        prepareSingle(directory);
+        Quorate node = start(QuorateConfig.load(directory), factory);
+        String why = node.whyNotReady(SINGLE_READY);
+        if (!why.isEmpty()) {
+            node.close();
+            throw new StartRefused("the node in " + directory + " did not become ready: " + why);
+        }
+        return node;
+    }
+
+    /// Prepares an empty directory for a node without links.
+    static void prepareSingle(Path directory) {
         if (new NodeDirectory(directory).isBlank()) {
             Map<String, String> settings = Map.of("journal.segment", SINGLE_SEGMENT);
             Founder self = new Founder(directory, "", "", "", settings);
@@ -200,13 +217,14 @@ public final class Quorate implements Cluster, AutoCloseable {
                 throw new StartRefused(directory + " cannot be prepared: " + failure, failure);
             }
         }
-        Quorate node = start(QuorateConfig.load(directory), factory);
-        String why = node.whyNotReady(SINGLE_READY);
-        if (!why.isEmpty()) {
-            node.close();
-            throw new StartRefused("the node in " + directory + " did not become ready: " + why);
+    }
+
+    /// Why waiting until the node is ready is useless; empty if it is not.
+    String whyNeverReady() {
+        if (parts.health().ready().isCompletedExceptionally()) {
+            return "it is " + lifecycle().describe();
         }
-        return node;
+        return config.links().listen().isEmpty() ? parts.view().firstStopped() : "";
     }
 
     /// Waits until the node is ready. A single node cannot get another replica's state, so it gives

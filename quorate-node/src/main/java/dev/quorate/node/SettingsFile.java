@@ -18,8 +18,8 @@ final class SettingsFile {
     /// Checks settings before anything is written.
     ///
     /// @throws dev.quorate.node.config.ConfigRefused if a setting is invalid
-    static void check(Path directory, SortedMap<String, String> settings) {
-        QuorateConfig.load(directory, Map.of(), settings);
+    static QuorateConfig check(Path directory, SortedMap<String, String> settings) {
+        return QuorateConfig.load(directory, Map.of(), settings);
     }
 
     /// Writes the settings by section, atomically.

@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.formation.FormationRun;
 import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.FaultEvent;
 import dev.quorate.sim.world.MachineKind;
@@ -322,6 +323,18 @@ public enum Scenario {
         @Override
         Simulation play(Draw draw) {
             return new ClientSessionsRun(label(), draw).play();
+        }
+    },
+
+    /// Nodes with one configuration and empty disks form one cluster, and replace wiped members
+    /// (rules F1 to F5).
+    ONE_CONFIGURATION {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config = draw.shape(SimConfig.ordinary(3, 1), Faults.NONE, 1).config();
+            Simulation simulation = simulation(draw, config);
+            new FormationRun(simulation.node(new NodeId(1)).world(), draw.random).play();
+            return simulation;
         }
     };
 

@@ -74,9 +74,25 @@ public final class NodeIdentity {
             throw new IOException(tls + " already contains the key of a node");
         }
         KeyPair keys = newKeyPair();
-        PemFile.writeSecret(file, Certificates.encode(keys.getPrivate()));
-        PemFile.write(open, CertificateRequest.of(keys).pem());
+        saveKey(directory, keys);
         return keys;
+    }
+
+    /// Whether the directory has a key that [#loadOrCreateKey] would load.
+    ///
+    /// @hidden
+    public static boolean hasKey(Path directory) {
+        Path tls = directory.resolve(DIRECTORY);
+        return Files.exists(tls.resolve(KEY_FILE)) && Files.exists(tls.resolve(REQUEST_FILE));
+    }
+
+    /// Stores a key that has no certificate yet, durably.
+    ///
+    /// @hidden
+    public static void saveKey(Path directory, KeyPair keys) throws IOException {
+        Path tls = directory.resolve(DIRECTORY);
+        PemFile.writeSecret(tls.resolve(KEY_FILE), Certificates.encode(keys.getPrivate()));
+        PemFile.write(tls.resolve(REQUEST_FILE), CertificateRequest.of(keys).pem());
     }
 
     /// Creates a certificate request (PKCS#10, PEM) for the key in a directory, which is generated

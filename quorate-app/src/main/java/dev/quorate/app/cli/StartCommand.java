@@ -3,6 +3,7 @@ package dev.quorate.app.cli;
 import dev.quorate.app.ErrorMessages;
 import dev.quorate.app.NodeLog;
 import dev.quorate.app.RunningNode;
+import dev.quorate.app.WaitingNode;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.cluster.PidFile;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
         name = "start",
         description = {
             "Runs the node in a directory until SIGTERM or Ctrl-C.",
+            "With cluster.founders, an empty directory founds or joins that cluster.",
             "Logs to node.log in that directory, and to standard error.",
         })
 public final class StartCommand implements Callable<Integer> {
@@ -51,11 +53,13 @@ public final class StartCommand implements Callable<Integer> {
             Security.setProperty(NAMES_CACHE, "1");
         }
         Path absolute = directory.toAbsolutePath().normalize();
+        WaitingNode.createDirectory(absolute, System.getenv());
         ErrorMessages.requireNode(absolute);
         String refusal = "The node in " + absolute + " is running already.";
         try (DirectoryLock _ = DirectoryLock.take(absolute, "node.lock", refusal)) {
             NodeLog.to(absolute, !quiet);
             PidFile.writeOwn(absolute);
+            WaitingNode.awaitCluster(absolute);
             try (RunningNode node = RunningNode.start(absolute);
                     SystemdNotifier _ = SystemdNotifier.start(System.getenv(), node.watch())) {
                 return serve(absolute, node);

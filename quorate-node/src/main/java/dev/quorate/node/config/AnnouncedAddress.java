@@ -106,7 +106,7 @@ public final class AnnouncedAddress {
         return !address.endsWith(":0") && (host == null || !host.isAnyLocalAddress());
     }
 
-    private static @Nullable InetAddress literal(String address) {
+    static @Nullable InetAddress literal(String address) {
         try {
             return InetAddress.ofLiteral(address.substring(0, address.lastIndexOf(':')));
         } catch (IllegalArgumentException name) {

@@ -262,7 +262,10 @@ public record QuorateConfig(
     /// @throws ConfigRefused if a setting is unknown or its value is not allowed
     public static QuorateConfig load(
             Path directory, Map<String, String> environment, Map<String, String> overrides) {
-        Settings settings = Settings.load(directory.resolve(FILE), environment, overrides);
+        Settings settings =
+                FormationSettings.completed(
+                        Settings.load(directory.resolve(FILE), environment, overrides),
+                        environment);
         return new QuorateConfig(
                 directory,
                 links(settings),
@@ -295,6 +298,11 @@ public record QuorateConfig(
                         settings.count(SettingKey.REDIS_MAX_CLIENTS),
                         settings.freshness(SettingKey.REDIS_READS)),
                 settings.explain());
+    }
+
+    /// The settings `cluster.*`.
+    public FormationSettings formation() {
+        return FormationSettings.of(this);
     }
 
     /// The value of a setting, as text.

@@ -7,6 +7,45 @@ import org.jspecify.annotations.Nullable;
 
 /// All settings: key in `quorate.toml`, type, default and description.
 public enum SettingKey {
+    CLUSTER_NAME(
+            "cluster.name",
+            SettingType.NAME,
+            "",
+            "name of the cluster that a node with an empty directory founds or joins; needs"
+                + " cluster.secret-file and cluster.founders"),
+    CLUSTER_SECRET_FILE(
+            "cluster.secret-file",
+            SettingType.FILE,
+            "",
+            "file with the secret that admits nodes, from quorate secret; read at each use. Any of"
+                + " up to four lines is accepted, and an empty file admits no node"),
+    CLUSTER_FOUNDERS(
+            "cluster.founders",
+            SettingType.HOSTS,
+            "",
+            "announced links addresses of 1, 2, 3 or 5 founders, in the same order on all nodes"),
+    CLUSTER_ID(
+            "cluster.id",
+            SettingType.CLUSTER_ID,
+            "",
+            "id of the existing cluster: the node joins no other one, and takes part in no"
+                + " founding"),
+    CLUSTER_GROUPS(
+            "cluster.groups",
+            SettingType.COUNT,
+            "16",
+            "number of groups with which the first of cluster.founders founds the cluster"),
+    CLUSTER_REPLACE_AFTER(
+            "cluster.replace-after",
+            SettingType.DURATION,
+            "30s",
+            "how long a member must be silent before an empty node with its address replaces it"),
+    CLUSTER_ROLE(
+            "cluster.role",
+            SettingType.ROLE,
+            "voter",
+            "observer for a node that never votes, stores no group's data and never gets the CA's"
+                + " key; fixed when the node joins"),
     LINKS_LISTEN(
             "links.listen",
             SettingType.ADDRESS,

@@ -7,6 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -22,6 +23,9 @@ enum SettingType {
     AUTOMATIC_COUNT("a whole number above 0, or auto"),
     ADDRESS("host:port such as 127.0.0.1:7101 or [::1]:7101, or nothing"),
     ADDRESSES("comma-separated addresses such as 10.0.0.1:7101, node2:7101, or nothing"),
+    HOSTS("comma-separated hosts, with a port unless it is 7400, or nothing"),
+    CLUSTER_ID("32 hexadecimal digits, or nothing"),
+    ROLE("voter or observer"),
     ENGINE("rocksdb or memory"),
     TRANSPORT("quic or tcp"),
     CONSISTENCY("linearizable or lease"),
@@ -63,6 +67,9 @@ enum SettingType {
                     text.isEmpty()
                             || Arrays.stream(text.split(",", -1))
                                     .allMatch(SettingType::isListedAddress);
+            case HOSTS -> hosts(text).stream().allMatch(SettingType::isAddress);
+            case CLUSTER_ID -> text.matches("([0-9a-f]{32})?");
+            case ROLE -> text.equals("voter") || text.equals("observer");
             case ENGINE -> text.equals("rocksdb") || text.equals("memory");
             case TRANSPORT -> text.equals("quic") || text.equals("tcp");
             case ORDER -> text.equals("connection") || text.equals("vshard");
@@ -83,10 +90,19 @@ enum SettingType {
     String normalized(String text) {
         String value = text.strip();
         return switch (this) {
-            case INTERVAL, ENGINE, TRANSPORT, ORDER, ADMISSION, CONSISTENCY, FRESHNESS ->
+            case CLUSTER_ID,
+                    ROLE,
+                    INTERVAL,
+                    ENGINE,
+                    TRANSPORT,
+                    ORDER,
+                    ADMISSION,
+                    CONSISTENCY,
+                    FRESHNESS ->
                     value.toLowerCase(Locale.ROOT);
             case AUTOMATIC_SIZE, AUTOMATIC_COUNT -> value.equalsIgnoreCase("auto") ? "auto" : value;
-            case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, PORT, FILE, URL, RATIO, NAME -> value;
+            case DURATION, SIZE, COUNT, ADDRESS, ADDRESSES, HOSTS, PORT, FILE, URL, RATIO, NAME ->
+                    value;
         };
     }
 
@@ -107,6 +123,19 @@ enum SettingType {
         } catch (InvalidPathException invalid) {
             return false;
         }
+    }
+
+    /// The addresses in a list of [#HOSTS], each with its port.
+    static List<String> hosts(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split(",", -1))
+                        .map(String::strip)
+                        .map(host ->
+                                host.endsWith("]") || !host.contains(":")
+                                        ? host + ":" + FormationSettings.PORT
+                                        : host)
+                        .toList();
     }
 
     static Duration duration(String text) {

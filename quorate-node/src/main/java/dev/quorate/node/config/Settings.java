@@ -77,6 +77,13 @@ public final class Settings {
         return effective(setting).value();
     }
 
+    /// A copy with a value that follows from `cluster.founders`.
+    Settings derived(SettingKey setting, String value) {
+        Map<SettingKey, Effective> next = new EnumMap<>(values);
+        next.put(setting, new Effective(setting, value, SettingKey.CLUSTER_FOUNDERS.key()));
+        return new Settings(next);
+    }
+
     Duration duration(SettingKey setting) {
         return SettingType.duration(text(setting));
     }

@@ -5,6 +5,7 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -35,8 +36,28 @@ public record FoundingTicket(
         peers = List.copyOf(peers);
     }
 
+    /// The ticket of another founder.
+    ///
+    /// @throws IllegalArgumentException if the node is no founder
+    public FoundingTicket of(NodeId founder) {
+        for (KnownPeer peer : peers) {
+            if (peer.id().equals(founder)) {
+                return new FoundingTicket(
+                        cluster, founder, peer.spkiPin(), metadataMembers, peers, founding);
+            }
+        }
+        throw new IllegalArgumentException(founder + " is no founder of cluster " + cluster);
+    }
+
     /// Replaces the file durably and atomically.
     public void save(Path file) throws IOException {
+        CheckedFile.write(file, MAGIC, encode().toByteArray());
+    }
+
+    /// The content of the file.
+    ///
+    /// @hidden
+    public Bytes encode() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         Fields.write(cluster, out);
@@ -49,24 +70,34 @@ public record FoundingTicket(
         }
         KnownPeer.write(peers, out);
         Fields.write(founding, out);
-        CheckedFile.write(file, MAGIC, bytes.toByteArray());
+        return Bytes.wrap(bytes.toByteArray());
     }
 
     /// Reads the file.
     ///
     /// @throws StartRefused if the file is invalid; the message names it
     public static FoundingTicket load(Path file) {
-        return CheckedFile.parse(
-                file,
-                CheckedFile.read(file, MAGIC),
-                in ->
-                        new FoundingTicket(
-                                Fields.readCluster(in),
-                                new NodeId(in.readLong()),
-                                Fields.read(in),
-                                members(in),
-                                KnownPeer.read(in),
-                                Fields.read(in)));
+        return CheckedFile.parse(file, CheckedFile.read(file, MAGIC), FoundingTicket::read);
+    }
+
+    /// Reads the result of [#encode].
+    ///
+    /// @hidden
+    public static FoundingTicket decode(Bytes encoded) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded.toByteArray()));
+        FoundingTicket ticket = read(in);
+        Fields.end(in);
+        return ticket;
+    }
+
+    private static FoundingTicket read(DataInputStream in) throws IOException {
+        return new FoundingTicket(
+                Fields.readCluster(in),
+                new NodeId(in.readLong()),
+                Fields.read(in),
+                members(in),
+                KnownPeer.read(in),
+                Fields.read(in));
     }
 
     private static List<Member> members(DataInputStream in) throws IOException {

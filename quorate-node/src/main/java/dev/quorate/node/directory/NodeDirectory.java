@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -92,6 +94,21 @@ public final class NodeDirectory {
     /// The founding ticket.
     public Path ticket() {
         return root.resolve("founding");
+    }
+
+    /// The mark of a node that waits to found or join a cluster with a secret.
+    public Path forming() {
+        return root.resolve("forming");
+    }
+
+    /// The copy of its ticket from which a founder makes those of the others.
+    public Path founders() {
+        return root.resolve("founders");
+    }
+
+    /// Creates [#forming], durably.
+    public void beginForming() throws IOException {
+        CheckedFile.write(forming(), "QRFORMG1", new byte[0]);
     }
 
     /// The mark of an unfinished join.
@@ -240,6 +257,36 @@ public final class NodeDirectory {
         }
     }
 
+    /// Deletes `tls/` of a node that has never run.
+    ///
+    /// @hidden
+    public void deleteKeys() throws IOException {
+        deleteTree(root.resolve("tls"));
+    }
+
+    /// Deletes what an interrupted founding or admission has left, except for the node's key.
+    ///
+    /// @hidden
+    public void deleteUnfinishedAdmission() throws IOException {
+        deleteTree(root.resolve("tls/issuers"));
+        CheckedFile.delete(founders());
+        endJoining();
+    }
+
+    private static void deleteTree(Path tree) throws IOException {
+        if (!Files.exists(tree)) {
+            return;
+        }
+        List<Path> all;
+        try (Stream<Path> walk = Files.walk(tree)) {
+            all = new ArrayList<>(walk.toList());
+        }
+        Collections.reverse(all);
+        for (Path path : all) {
+            Files.deleteIfExists(path);
+        }
+    }
+
     /// Marks the node as removed from its cluster: it must never start again.
     public void leave(LeftMark mark) throws IOException {
         mark.save(left());
@@ -255,7 +302,7 @@ public final class NodeDirectory {
                 + mark.why()
                 + ". To use this machine again, delete "
                 + root
-                + " and join with a new token";
+                + " and join with a new token, or start it again if it has cluster.founders";
     }
 
     /// Checks that the node's key is the one in the ticket or the catalog.
@@ -297,6 +344,10 @@ public final class NodeDirectory {
     ///   the ticket allows
     public Begun begin(StartDecision decision, Journal journal) {
         try {
+            // from now on, the key must not get a ticket or certificate again (rule R7)
+            if (Files.exists(forming())) {
+                CheckedFile.delete(forming());
+            }
             return switch (decision) {
                 case Restart(ClusterCatalog catalog) -> restart(catalog, journal);
                 case StartDecision.Join(ClusterCatalog catalog) -> join(catalog, journal);

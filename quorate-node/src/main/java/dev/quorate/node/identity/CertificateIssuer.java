@@ -176,7 +176,7 @@ final class CertificateIssuer implements Registrar {
     }
 
     /// Proposes an entry to group 0, and waits for a view that the next decision can be made with.
-    private Outcome propose(MetadataView seen, MetadataEntry entry) {
+    Outcome propose(MetadataView seen, MetadataEntry entry) {
         Outcome outcome = groupZero.propose(entry);
         switch (outcome) {
             case Outcome.Applied(_, var position, _, _, _) ->
@@ -259,7 +259,7 @@ final class CertificateIssuer implements Registrar {
         return signer != null && issuers.find(signer.sha256()) == null;
     }
 
-    private static List<Peer> peers(MetadataView view) {
+    static List<Peer> peers(MetadataView view) {
         List<Peer> peers = new ArrayList<>();
         for (NodeInfo node : view.topology().nodes()) {
             if (!view.isRevoked(node.id())) {

@@ -10,6 +10,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.IssuerStore;
@@ -36,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Certificates, authorities, join tokens and revocations of the cluster, with the operations to
@@ -52,13 +54,17 @@ public final class ClusterSecurity implements AutoCloseable {
     private final IssuerStore issuers;
     private final CertificateRenewer renewer;
     private final EnrolmentServer enrolment;
+    private final CertificateIssuer issuer;
+    private volatile @Nullable SecretRegistrar registrar;
 
     private ClusterSecurity(
             GroupZero groupZero,
             LiveIdentity identity,
             IssuerStore issuers,
             CertificateRenewer renewer,
-            EnrolmentServer enrolment) {
+            EnrolmentServer enrolment,
+            CertificateIssuer issuer) {
+        this.issuer = issuer;
         this.groupZero = groupZero;
         this.identity = identity;
         this.issuers = issuers;
@@ -102,7 +108,7 @@ public final class ClusterSecurity implements AutoCloseable {
         CertificateRenewer renewer = new CertificateRenewer(parts, new SecureRandom());
         EnrolmentServer enrolment = EnrolmentServer.start(settings.bind(), identity, pins, issuer);
         renewer.start();
-        return new ClusterSecurity(groupZero, identity, issuers, renewer, enrolment);
+        return new ClusterSecurity(groupZero, identity, issuers, renewer, enrolment, issuer);
     }
 
     /// The identity with a new certificate of the same authority, for a node that restarts with an
@@ -123,6 +129,20 @@ public final class ClusterSecurity implements AutoCloseable {
     @Deprecated
     public void nudge() {
         renewer.nudge();
+    }
+
+    /// Admits nodes that prove the secret of `cluster.secret-file`, if that is set.
+    ///
+    /// @param isHeard whether another node answers at present
+    /// @hidden
+    public void admitBySecret(QuorateConfig config, Predicate<NodeId> isHeard) {
+        if (config.formation().isSet()) {
+            SecretRegistrar started =
+                    new SecretRegistrar(config, groupZero, identity, issuers, issuer);
+            registrar = started;
+            started.watch(isHeard);
+            enrolment.serveBySecret(started);
+        }
     }
 
     /// Why the certificates are not as required; empty if they are.
@@ -211,7 +231,14 @@ public final class ClusterSecurity implements AutoCloseable {
     /// @return SHA-256 of the staged root
     public Bytes stageAuthority(@Nullable Path brought) {
         ClusterId cluster = identity.now().name().cluster();
-        CaCertificate staged = current().trust().staged();
+        MetadataView view = current();
+        NodeInfo self = view.topology().node(identity.now().name().node());
+        if (self != null && self.isObserver()) {
+            throw new SecurityRefused(
+                    "An observer never has the key of an authority; run the command on another"
+                        + " node.");
+        }
+        CaCertificate staged = view.trust().staged();
         if (staged != null && brought == null) {
             throw new SecurityRefused(
                     staged + " is staged already; finalize or abandon that change first.");
@@ -319,6 +346,10 @@ public final class ClusterSecurity implements AutoCloseable {
     @Override
     public void close() {
         enrolment.close();
+        SecretRegistrar started = registrar;
+        if (started != null) {
+            started.close();
+        }
         renewer.close();
     }
 

@@ -32,11 +32,13 @@ public final class NodeRegistration {
     private final NodeId self;
     private final long bootEpoch;
     private final QuorateConfig config;
+    private final boolean isObserver;
     private final GroupZero groupZero;
     private final LaneQueue<MetadataView> news = new LaneQueue<>();
     private final SupervisedThread thread;
     private volatile String staleStart = "";
     private volatile String refused = "";
+    private volatile String otherRole = "";
     private volatile BooleanSupplier isAnnounced = () -> false;
 
     public NodeRegistration(
@@ -44,6 +46,7 @@ public final class NodeRegistration {
         this.self = self;
         this.bootEpoch = bootEpoch;
         this.config = config;
+        isObserver = config.formation().isObserver();
         this.groupZero = groupZero;
         thread = new SupervisedThread("quorate-registration", RestartPolicy.DEFAULT, this::run);
     }
@@ -61,6 +64,9 @@ public final class NodeRegistration {
 
     /// Why the registration fails, or why this node should not run; empty if there is no problem.
     public String trouble() {
+        if (!otherRole.isEmpty()) {
+            return otherRole;
+        }
         if (!staleStart.isEmpty()) {
             return staleStart;
         }
@@ -87,6 +93,11 @@ public final class NodeRegistration {
         NodeInfo recorded = view.topology().node(self);
         if (!view.founded() || recorded == null) {
             return false;
+        }
+        if (isObserver && !recorded.isObserver()) {
+            otherRole =
+                    "cluster.role is observer, but this node joined as a voter: restore the"
+                        + " setting, or let the node leave and join with an empty directory";
         }
         if (recorded.incarnation() >= bootEpoch) {
             staleStart =

@@ -146,28 +146,41 @@ public final class Enrolment {
             X509ExtendedTrustManager trust,
             EnrolmentRequest request)
             throws IOException {
-        if (at.isUnresolved()) {
-            throw new IOException("cannot resolve " + at.getHostString());
-        }
         Socket socket = new Socket();
         try (EnrolmentStream stream = new EnrolmentStream(socket, DEADLINE)) {
-            socket.connect(at, (int) CONNECT.toMillis());
-            SSLContext context = EnrolmentTls.context(shown, trust);
-            SSLSocket tls =
-                    (SSLSocket)
-                            context.getSocketFactory()
-                                    .createSocket(
-                                            socket,
-                                            at.getHostString(),
-                                            at.getPort(),
-                                            /* autoClose= */ true);
-            SSLParameters parameters = EnrolmentTls.parameters(context);
-            tls.setSSLParameters(parameters);
             // the server must be verified before the request is sent
-            tls.startHandshake();
+            SSLSocket tls =
+                    connect(
+                            socket,
+                            at,
+                            EnrolmentTls.context(shown, trust),
+                            EnrolmentTls.BY_CERTIFICATE);
             stream.write(tls, EnrolmentCodec.encode(request));
             return EnrolmentCodec.decodeReply(stream.read(tls), request.cluster());
         }
+    }
+
+    /// Connects the socket, and completes the TLS handshake.
+    static SSLSocket connect(
+            Socket socket, InetSocketAddress at, SSLContext context, String protocol)
+            throws IOException {
+        if (at.isUnresolved()) {
+            throw new IOException("cannot resolve " + at.getHostString());
+        }
+        socket.connect(at, (int) CONNECT.toMillis());
+        SSLSocket tls =
+                (SSLSocket)
+                        context.getSocketFactory()
+                                .createSocket(
+                                        socket,
+                                        at.getHostString(),
+                                        at.getPort(),
+                                        /* autoClose= */ true);
+        SSLParameters parameters = EnrolmentTls.parameters(context);
+        parameters.setApplicationProtocols(new String[] {protocol});
+        tls.setSSLParameters(parameters);
+        tls.startHandshake();
+        return tls;
     }
 
     private static Issued issued(EnrolmentReply reply) throws IOException {
@@ -197,7 +210,7 @@ public final class Enrolment {
         }
     }
 
-    private static InetSocketAddress address(String text) throws IOException {
+    static InetSocketAddress address(String text) throws IOException {
         int colon = text.lastIndexOf(':');
         try {
             String host = text.substring(0, colon).replace("[", "").replace("]", "");
@@ -207,7 +220,7 @@ public final class Enrolment {
         }
     }
 
-    private static String why(IOException e) {
+    static String why(IOException e) {
         Throwable cause = e instanceof SSLException && e.getCause() != null ? e.getCause() : e;
         return String.valueOf(cause.getMessage());
     }

@@ -172,15 +172,15 @@ public final class EnrolmentCodec {
                 });
     }
 
-    private interface Writing {
+    interface Writing {
         void to(DataOutputStream out) throws IOException;
     }
 
-    private interface Reading<T> {
+    interface Reading<T> {
         T from(DataInputStream in) throws IOException, GeneralSecurityException;
     }
 
-    private static byte[] bytes(Writing writing) {
+    static byte[] bytes(Writing writing) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             writing.to(new DataOutputStream(bytes));
@@ -190,7 +190,7 @@ public final class EnrolmentCodec {
         return bytes.toByteArray();
     }
 
-    private static <T> T read(byte[] bytes, Reading<T> reading) throws IOException {
+    static <T> T read(byte[] bytes, Reading<T> reading) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         try {
             T message = reading.from(in);
@@ -212,8 +212,7 @@ public final class EnrolmentCodec {
         out.writeLong(cluster.low());
     }
 
-    private static void announcement(Announcement announcement, DataOutputStream out)
-            throws IOException {
+    static void announcement(Announcement announcement, DataOutputStream out) throws IOException {
         text(announcement.links(), out);
         text(announcement.client(), out);
         map(announcement.addresses(), out);
@@ -222,7 +221,7 @@ public final class EnrolmentCodec {
         out.writeShort(announcement.wireMax());
     }
 
-    private static Announcement announcement(DataInputStream in) throws IOException {
+    static Announcement announcement(DataInputStream in) throws IOException {
         return new Announcement(
                 text(in),
                 text(in),
@@ -283,23 +282,23 @@ public final class EnrolmentCodec {
         return certificates;
     }
 
-    private static void text(String text, DataOutputStream out) throws IOException {
+    static void text(String text, DataOutputStream out) throws IOException {
         blob(Bytes.utf8(text), out);
     }
 
-    private static String text(DataInputStream in) throws IOException {
+    static String text(DataInputStream in) throws IOException {
         ByteBuffer utf8 = ByteBuffer.wrap(blob(4 * MessageText.BYTES_MAX, in).toByteArray());
         // invalid UTF-8 is refused: replacement characters could exceed the limits when encoded
         // again
         return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
     }
 
-    private static void blob(Bytes bytes, DataOutputStream out) throws IOException {
+    static void blob(Bytes bytes, DataOutputStream out) throws IOException {
         out.writeShort(bytes.length());
         out.write(bytes.toByteArray());
     }
 
-    private static Bytes blob(int bytesMax, DataInputStream in) throws IOException {
+    static Bytes blob(int bytesMax, DataInputStream in) throws IOException {
         int length = in.readUnsignedShort();
         if (length > bytesMax || length > in.available()) {
             throw new IOException("invalid field length: " + length);
@@ -307,7 +306,7 @@ public final class EnrolmentCodec {
         return fixed(length, in);
     }
 
-    private static Bytes fixed(int length, DataInputStream in) throws IOException {
+    static Bytes fixed(int length, DataInputStream in) throws IOException {
         byte[] bytes = new byte[length];
         in.readFully(bytes);
         return Bytes.wrap(bytes);

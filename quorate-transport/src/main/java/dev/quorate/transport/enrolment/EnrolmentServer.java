@@ -46,6 +46,7 @@ public final class EnrolmentServer implements AutoCloseable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
     private volatile boolean closed;
+    private volatile SecretExchange.@Nullable Host secretHost;
 
     private EnrolmentServer(
             ServerSocket listening, LiveIdentity identity, Pins pins, Registrar registrar) {
@@ -70,6 +71,11 @@ public final class EnrolmentServer implements AutoCloseable {
         } catch (IOException e) {
             throw BindFailure.of("TCP", bind, e);
         }
+    }
+
+    /// Serves nodes that prove the cluster's secret, from now on.
+    public void serveBySecret(SecretExchange.Host host) {
+        secretHost = host;
     }
 
     /// The address on which the server listens.
@@ -112,8 +118,12 @@ public final class EnrolmentServer implements AutoCloseable {
     private void serve(Socket socket) {
         try (EnrolmentStream stream = new EnrolmentStream(socket, DEADLINE)) {
             SSLSocket tls = handshake(socket);
-            EnrolmentReply reply = reply(tls, stream.read(tls));
-            stream.write(tls, EnrolmentCodec.encode(reply));
+            if (EnrolmentTls.BY_SECRET.equals(tls.getApplicationProtocol())) {
+                SecretExchange.serve(stream, tls, secretHost);
+            } else {
+                EnrolmentReply reply = reply(tls, stream.read(tls));
+                stream.write(tls, EnrolmentCodec.encode(reply));
+            }
             // closing TLS confirms to the client that the answer is complete
             tls.close();
         } catch (IOException | RuntimeException e) {

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One enrolment connection: one message in each direction, prefixed with a four-byte length. The
-/// deadline covers the whole exchange, so slow senders cannot extend it.
+/// One enrolment connection: messages, each prefixed with a four-byte length. The deadline covers
+/// the whole exchange, so slow senders cannot extend it.
 final class EnrolmentStream implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EnrolmentServer.class);
 

@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// TLS 1.3 for enrolment connections. Each connection has a new context, so that no session is
 /// resumed and every certificate is verified.
 final class EnrolmentTls {
-    private static final String PROTOCOL_NAME = "quorate-enrol/1";
+    /// The protocol (ALPN) in which the client verifies the server's certificate.
+    static final String BY_CERTIFICATE = "quorate-enrol/1";
+
+    /// The protocol of [SecretExchange].
+    static final String BY_SECRET = "quorate-secret/1";
 
     private EnrolmentTls() {}
 
@@ -50,14 +54,23 @@ final class EnrolmentTls {
     static SSLParameters parameters(SSLContext context) {
         SSLParameters parameters = context.getDefaultSSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
-        parameters.setApplicationProtocols(new String[] {PROTOCOL_NAME});
+        parameters.setApplicationProtocols(new String[] {BY_CERTIFICATE, BY_SECRET});
         return parameters;
     }
 
     /// Trusts servers by the hashes of their roots in a join token, which is all that a new node
     /// has.
     static X509ExtendedTrustManager byToken(JoinToken token) {
-        return new TokenTrust(token);
+        return new ServerTrust(chain -> verify(token, chain));
+    }
+
+    /// Accepts every certificate of a server, which must then prove the secret for this session.
+    static X509ExtendedTrustManager untilProof() {
+        return new ServerTrust(_ -> {});
+    }
+
+    private interface ChainCheck {
+        void verify(X509Certificate[] chain) throws CertificateException;
     }
 
     /// Presents this node's certificate together with the trusted roots, of which a new node knows
@@ -112,29 +125,29 @@ final class EnrolmentTls {
         }
     }
 
-    private static final class TokenTrust extends X509ExtendedTrustManager {
-        private final JoinToken token;
+    private static final class ServerTrust extends X509ExtendedTrustManager {
+        private final ChainCheck check;
 
-        TokenTrust(JoinToken token) {
-            this.token = token;
+        ServerTrust(ChainCheck check) {
+            this.check = check;
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            verify(chain);
+            check.verify(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            verify(chain);
+            check.verify(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {
-            verify(chain);
+            check.verify(chain);
         }
 
         @Override
@@ -159,35 +172,35 @@ final class EnrolmentTls {
         public X509Certificate[] getAcceptedIssuers() {
             return new X509Certificate[0];
         }
+    }
 
-        private void verify(X509Certificate[] chain) throws CertificateException {
-            List<X509Certificate> shown = new ArrayList<>();
-            List<X509Certificate> roots = new ArrayList<>();
-            for (X509Certificate certificate : chain) {
-                boolean named = token.authorities().contains(Certificates.sha256(certificate));
-                (named ? roots : shown).add(certificate);
-            }
-            if (roots.isEmpty() || shown.isEmpty()) {
+    private static void verify(JoinToken token, X509Certificate[] chain)
+            throws CertificateException {
+        List<X509Certificate> shown = new ArrayList<>();
+        List<X509Certificate> roots = new ArrayList<>();
+        for (X509Certificate certificate : chain) {
+            boolean named = token.authorities().contains(Certificates.sha256(certificate));
+            (named ? roots : shown).add(certificate);
+        }
+        if (roots.isEmpty() || shown.isEmpty()) {
+            throw new Refused(
+                    RefusalCode.UNTRUSTED,
+                    "its authority does not match the join token: it belongs to another"
+                            + " cluster, or the authority has changed since the token was"
+                            + " created");
+        }
+        PeerTrust.pkix(roots)
+                .checkServerTrusted(
+                        shown.toArray(new X509Certificate[0]), PeerTrust.ANY_KEY_EXCHANGE);
+        try {
+            NodeName name = NodeName.of(chain[0]);
+            if (!name.cluster().equals(token.cluster())) {
                 throw new Refused(
-                        RefusalCode.UNTRUSTED,
-                        "its authority does not match the join token: it belongs to another"
-                                + " cluster, or the authority has changed since the token was"
-                                + " created");
+                        RefusalCode.CLUSTER,
+                        "it belongs to cluster " + name.cluster() + ", not to the token's");
             }
-            PeerTrust.pkix(roots)
-                    .checkServerTrusted(
-                            shown.toArray(new X509Certificate[0]), PeerTrust.ANY_KEY_EXCHANGE);
-            try {
-                NodeName name = NodeName.of(chain[0]);
-                if (!name.cluster().equals(token.cluster())) {
-                    throw new Refused(
-                            RefusalCode.CLUSTER,
-                            "it belongs to cluster " + name.cluster() + ", not to the token's");
-                }
-            } catch (IllegalArgumentException e) {
-                throw new Refused(
-                        RefusalCode.NAME, "its certificate names no node: " + e.getMessage());
-            }
+        } catch (IllegalArgumentException e) {
+            throw new Refused(RefusalCode.NAME, "its certificate names no node: " + e.getMessage());
         }
     }
 }

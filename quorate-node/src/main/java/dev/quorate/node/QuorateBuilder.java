@@ -1,0 +1,108 @@
+package dev.quorate.node;
+
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.node.config.ConfigRefused;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
+import dev.quorate.node.directory.StartRefused;
+import dev.quorate.service.Services;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Configures and starts a node. Replicas with the same [#cluster], [#secret] and [#founders] form
+/// one cluster, in whichever order they start. Without these three, an empty directory becomes a
+/// single node without links.
+///
+/// Settings of the builder override the environment, which overrides `quorate.toml`. Not
+/// thread-safe.
+public final class QuorateBuilder {
+    private final Path directory;
+    private final Map<String, String> settings = new TreeMap<>();
+    private StateMachineFactory machines = Services.of();
+    private @Nullable Procedures procedures;
+
+    QuorateBuilder(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Sets `cluster.name`.
+    public QuorateBuilder cluster(String name) {
+        return setting(SettingKey.CLUSTER_NAME.key(), name);
+    }
+
+    /// Sets `cluster.secret-file`; a relative path begins at the working directory.
+    public QuorateBuilder secret(Path file) {
+        return setting(SettingKey.CLUSTER_SECRET_FILE.key(), file.toAbsolutePath().toString());
+    }
+
+    /// Sets `cluster.founders`: 1, 2, 3 or 5 addresses, as `host` or `host:port`.
+    public QuorateBuilder founders(String... addresses) {
+        return founders(List.of(addresses));
+    }
+
+    /// The same with a list.
+    public QuorateBuilder founders(List<String> addresses) {
+        return setting(SettingKey.CLUSTER_FOUNDERS.key(), String.join(",", addresses));
+    }
+
+    /// Sets any setting by its key in `quorate.toml`, such as `links.listen`.
+    public QuorateBuilder setting(String key, String value) {
+        settings.put(key, value);
+        return this;
+    }
+
+    /// Sets several settings.
+    public QuorateBuilder settings(Map<String, String> byKey) {
+        byKey.forEach(this::setting);
+        return this;
+    }
+
+    /// Sets what the groups run, such as entities or services. Without it, the node offers only
+    /// coordination.
+    public QuorateBuilder machines(StateMachineFactory factory) {
+        machines = factory;
+        return this;
+    }
+
+    /// Sets the transactions and queries that clients may call: see [Quorate#register].
+    public QuorateBuilder procedures(Procedures offered) {
+        procedures = offered;
+        return this;
+    }
+
+    /// Starts the node, and waits without limit until it is ready. An interrupt cancels the start.
+    ///
+    /// @throws ConfigRefused if a setting is invalid
+    /// @throws StartRefused if the node cannot start, or the thread is interrupted
+    public Quorate start() {
+        PendingNode pending = begin();
+        try {
+            return pending.await();
+        } catch (StartRefused refused) {
+            pending.close();
+            // the node may have become ready just after an interrupt
+            var _ = pending.ready().thenAccept(Quorate::close);
+            throw refused;
+        }
+    }
+
+    /// Starts the node on another thread, and returns at once.
+    ///
+    /// @throws ConfigRefused if a setting is invalid
+    /// @throws StartRefused if the directory of a single node cannot be prepared
+    public PendingNode begin() {
+        QuorateConfig config = load();
+        if (config.links().listen().isEmpty() && config.formation().cluster() == null) {
+            Quorate.prepareSingle(directory);
+            config = load();
+        }
+        return PendingNode.begin(config, machines, procedures);
+    }
+
+    private QuorateConfig load() {
+        return QuorateConfig.load(directory, System.getenv(), settings);
+    }
+}

@@ -1,0 +1,219 @@
+package dev.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.node.config.ConfigRefused;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.identity.SecurityRefused;
+import dev.quorate.transport.ClusterSecret;
+import dev.quorate.types.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes in one JVM that start from one configuration.
+class QuorateBuilderTest {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    @TempDir private Path directory;
+    private final List<String> names = new ArrayList<>();
+    private final List<PendingNode> begun = new ArrayList<>();
+    private Path secret = Path.of("");
+
+    @BeforeEach
+    void makeSecretAndNames() throws IOException {
+        secret = directory.resolve("secret");
+        ClusterSecret.generate(secret);
+        Ports.free(4).forEach(port -> names.add("127.0.0.1:" + port));
+    }
+
+    @AfterEach
+    void closeNodes() {
+        for (PendingNode pending : begun) {
+            pending.close();
+            var _ = pending.ready().thenAccept(Quorate::close);
+        }
+    }
+
+    @Test
+    void threeNodesFormOneClusterAndStateForWhomTheyWait() {
+        PendingNode third = begin(node(2, 3));
+        PendingNode first = begin(node(0, 3));
+        await().atMost(LIMIT)
+                .until(() ->
+                        !first.waitingFor().contains(names.get(2))
+                                && first.waitingFor().contains(names.get(1)));
+        assertThatThrownBy(() -> first.await(Duration.ZERO))
+                .hasMessageContaining("waiting for " + names.get(1));
+
+        PendingNode second = begin(node(1, 3));
+
+        List<Quorate> nodes = List.of(first.await(LIMIT), second.await(LIMIT), third.await(LIMIT));
+        assertThat(nodes.stream().map(node -> node.view().cluster()).distinct()).hasSize(1);
+        assertThat(nodes.stream().map(node -> node.view().self().value()))
+                .containsExactly(1L, 2L, 3L);
+        assertThat(home(2).resolve("tls/issuers")).isNotEmptyDirectory();
+        assertThat(home(2).resolve("forming")).doesNotExist();
+        assertThat(first.waitingFor()).isEmpty();
+    }
+
+    @Test
+    void cancelledNodeReleasesItsPortAndKeepsItsKey() throws IOException {
+        PendingNode before = waitingForSecond();
+        String key = Files.readString(home(0).resolve("tls/node.key"));
+
+        before.close();
+
+        assertThatThrownBy(before::await).hasMessageContaining("cancelled");
+        var _ = waitingForSecond();
+        assertThat(home(0).resolve("tls/node.key")).hasContent(key);
+    }
+
+    @Test
+    void keyWithoutItsDataDoesNotStart() throws IOException {
+        waitingForSecond().close();
+        Files.delete(home(0).resolve("forming"));
+
+        assertThatThrownBy(() -> begin(node(0, 2)).await(LIMIT))
+                .hasMessageContaining("has the key of a node, but not its data");
+    }
+
+    @Test
+    @Tag("full")
+    void singleFounderGrowsAndItsObserverNeverVotes() {
+        Quorate first = node(0, 1).start();
+        Quorate observer = begin(node(3, 1).setting("cluster.role", "observer")).await(LIMIT);
+        try (first) {
+            var _ = begin(node(1, 1));
+            var _ = begin(node(2, 1));
+
+            await().atMost(LIMIT)
+                    .until(() ->
+                            first.groupZero().view().routing().groups().stream()
+                                    .allMatch(group -> group.voters().size() == 3));
+
+            NodeId id = observer.view().self();
+            assertThat(first.groupZero().view().routing().groups())
+                    .allMatch(group -> group.memberOn(id) == null);
+            assertThat(home(3).resolve("tls/issuers")).doesNotExist();
+            assertThatThrownBy(() -> first.membership().label(id, Map.of("voter", "")))
+                    .isInstanceOf(MembershipRefused.class);
+            assertThatThrownBy(
+                            () -> Objects.requireNonNull(observer.security()).stageAuthority(null))
+                    .isInstanceOf(SecurityRefused.class);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void nodesFormAClusterOverTcpAndRestartWithoutTheSecret() throws IOException {
+        List<Integer> ports = Ports.free(4);
+        List<String> founders = List.of("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
+        List<QuorateBuilder> builders = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            builders.add(
+                    node(i, 2)
+                            .founders(founders)
+                            .setting("links.transport", "tcp")
+                            .setting("links.listen", founders.get(i))
+                            .setting("enrol.listen", "127.0.0.1:" + (ports.get(i) + 20_000)));
+        }
+        PendingNode first = begin(builders.get(0));
+        Quorate second = begin(builders.get(1)).await(LIMIT);
+        String id = first.await(LIMIT).view().cluster().toString();
+        second.close();
+        Files.delete(secret);
+
+        assertThatThrownBy(builders.get(1).setting("cluster.id", "0".repeat(32))::start)
+                .hasMessageContaining("belongs to cluster " + id);
+        assertThat(begin(builders.get(1).setting("cluster.id", id)).await(LIMIT).view().self())
+                .isEqualTo(new NodeId(2));
+    }
+
+    @Test
+    void nodeWithoutFoundersIsASingleNode() {
+        try (Quorate node = Quorate.builder(home(0)).start()) {
+            assertThat(node.view().nodes()).hasSize(1);
+        }
+    }
+
+    @Test
+    void unusableSettingsAreNamed() throws IOException {
+        assertThatThrownBy(Quorate.builder(home(0)).cluster("orders").secret(secret)::begin)
+                .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining("cluster.founders is not set");
+        assertThatThrownBy(node(0, 4)::begin).hasMessageContaining("1, 2, 3 or 5");
+        assertThatThrownBy(node(0, 2).founders("a", "a:7400")::begin)
+                .hasMessageContaining("its own address");
+        assertThatThrownBy(node(0, 3).setting("cluster.role", "observer")::begin)
+                .hasMessageContaining("founders vote");
+        Files.writeString(secret, "password\n");
+        assertThatThrownBy(node(0, 1)::start)
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContaining("fewer than 32 characters");
+        Files.delete(secret);
+        assertThatThrownBy(node(0, 1)::start).hasMessageContaining("missing or empty");
+        assertThat(home(0)).doesNotExist();
+    }
+
+    @Test
+    void nameFollowsFromTheHostNameAndTheFounders() {
+        assertThat(announced("q-1", "q-0.q, q-1.q, q-2.q")).isEqualTo("q-1.q:7400");
+        assertThat(announced("q-10", "q-0.q, q-1.q, q-2.q")).isEqualTo("q-10.q:7400");
+        assertThat(announced("b.example", "a:7500,b:7500")).isEqualTo("b:7500");
+        assertThat(announced("c", "a,b")).isEqualTo("c:7400");
+        assertThat(announced("c", "127.0.0.1")).isEqualTo("127.0.0.1:7400");
+    }
+
+    private String announced(String host, String founders) {
+        Map<String, String> environment = new HashMap<>(Map.of("HOSTNAME", host));
+        environment.put("QUORATE_CLUSTER_NAME", "orders");
+        environment.put("QUORATE_CLUSTER_SECRET_FILE", "secret");
+        environment.put("QUORATE_CLUSTER_FOUNDERS", founders);
+        return QuorateConfig.load(directory, environment, Map.of()).links().announced();
+    }
+
+    private PendingNode waitingForSecond() {
+        PendingNode pending = begin(node(0, 2));
+        await().atMost(LIMIT)
+                .until(() -> pending.waitingFor().startsWith("waiting for " + names.get(1)));
+        return pending;
+    }
+
+    private QuorateBuilder node(int index, int founders) {
+        return Quorate.builder(home(index))
+                .cluster("orders")
+                .secret(secret)
+                .founders(names.subList(0, founders))
+                .setting("links.listen", names.get(index))
+                .settings(
+                        Map.of(
+                                "cluster.groups", "1",
+                                "journal.segment", "8MiB",
+                                "links.bulk-port", "0",
+                                "limits.drain", "100ms"));
+    }
+
+    private PendingNode begin(QuorateBuilder builder) {
+        begun.add(builder.begin());
+        return begun.getLast();
+    }
+
+    private Path home(int index) {
+        return directory.resolve("n" + index);
+    }
+}

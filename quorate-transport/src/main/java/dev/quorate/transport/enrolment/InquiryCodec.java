@@ -1,0 +1,132 @@
+package dev.quorate.transport.enrolment;
+
+import dev.quorate.enrolment.Claim;
+import dev.quorate.enrolment.Inquiry;
+import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.metadata.WireRange;
+import dev.quorate.transport.CertificateRequest;
+import dev.quorate.transport.EnrolmentRequest.Announcement;
+import dev.quorate.transport.failure.MessageText;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Encoding of inquiries and their replies, described in `docs/formats/wire.md`. For any input, the
+/// decoders return a message or throw an [IOException].
+final class InquiryCodec {
+    private static final byte EMPTY = 1;
+    private static final byte ADMITTED = 2;
+    private static final byte KEY_SPENT = 3;
+    private static final byte NOT_YET = 4;
+    private static final byte DENIED = 5;
+
+    private InquiryCodec() {}
+
+    static byte[] encode(Inquiry inquiry) {
+        return EnrolmentCodec.bytes(out -> inquiry(inquiry, out));
+    }
+
+    static byte[] encode(InquiryReply reply) {
+        return EnrolmentCodec.bytes(out -> {
+            switch (reply) {
+                case InquiryReply.Empty(Inquiry founder) -> {
+                    out.writeByte(EMPTY);
+                    inquiry(founder, out);
+                }
+                case InquiryReply.Admitted(ClusterId cluster, Bytes grant) -> {
+                    out.writeByte(ADMITTED);
+                    cluster(cluster, out);
+                    out.write(grant.toByteArray());
+                }
+                case InquiryReply.KeySpent _ -> out.writeByte(KEY_SPENT);
+                case InquiryReply.NotYet(String cause) -> cause(NOT_YET, cause, out);
+                case InquiryReply.Denied(String cause) -> cause(DENIED, cause, out);
+            }
+        });
+    }
+
+    static Inquiry decodeInquiry(byte[] message) throws IOException {
+        return EnrolmentCodec.read(message, InquiryCodec::inquiry);
+    }
+
+    static InquiryReply decodeReply(byte[] message) throws IOException {
+        return EnrolmentCodec.read(
+                message,
+                in ->
+                        switch (in.readByte()) {
+                            case EMPTY -> new InquiryReply.Empty(inquiry(in));
+                            case ADMITTED ->
+                                    new InquiryReply.Admitted(
+                                            cluster(in), Bytes.wrap(in.readAllBytes()));
+                            case KEY_SPENT -> new InquiryReply.KeySpent();
+                            case NOT_YET -> new InquiryReply.NotYet(cause(in));
+                            case DENIED -> new InquiryReply.Denied(cause(in));
+                            default -> throw new IOException("unknown type of reply");
+                        });
+    }
+
+    private static void inquiry(Inquiry inquiry, DataOutputStream out) throws IOException {
+        Claim claim = inquiry.claim();
+        EnrolmentCodec.blob(inquiry.request(), out);
+        EnrolmentCodec.announcement(
+                new Announcement(
+                        claim.links(),
+                        claim.client(),
+                        claim.addresses(),
+                        claim.labels(),
+                        claim.wire().min(),
+                        claim.wire().max()),
+                out);
+        out.writeByte(inquiry.founders().size());
+        for (String founder : inquiry.founders()) {
+            EnrolmentCodec.text(founder, out);
+        }
+        ClusterId cluster = inquiry.cluster();
+        out.writeBoolean(cluster != null);
+        if (cluster != null) {
+            cluster(cluster, out);
+        }
+    }
+
+    private static Inquiry inquiry(DataInputStream in) throws IOException {
+        CertificateRequest request =
+                CertificateRequest.parse(EnrolmentCodec.blob(CertificateRequest.BYTES_MAX, in));
+        Announcement node = EnrolmentCodec.announcement(in);
+        List<String> founders = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            founders.add(EnrolmentCodec.text(in));
+        }
+        Claim claim =
+                new Claim(
+                        Bytes.EMPTY,
+                        request.spkiSha256(),
+                        node.links(),
+                        node.client(),
+                        node.addresses(),
+                        node.labels(),
+                        new WireRange(node.wireMin(), node.wireMax()));
+        return new Inquiry(claim, request.der(), founders, in.readBoolean() ? cluster(in) : null);
+    }
+
+    private static void cluster(ClusterId cluster, DataOutputStream out) throws IOException {
+        out.writeLong(cluster.high());
+        out.writeLong(cluster.low());
+    }
+
+    private static ClusterId cluster(DataInputStream in) throws IOException {
+        return new ClusterId(in.readLong(), in.readLong());
+    }
+
+    private static void cause(byte type, String cause, DataOutputStream out) throws IOException {
+        out.writeByte(type);
+        EnrolmentCodec.text(MessageText.printable(cause), out);
+    }
+
+    private static String cause(DataInputStream in) throws IOException {
+        return MessageText.printable(EnrolmentCodec.text(in));
+    }
+}

@@ -31,6 +31,7 @@
     <module>quorate-admin</module>
     <module>quorate-sim</module>
     <module>quorate-entities</module>
+    <module>quorate-spring-boot-starter</module>
     <module>quorate-kv-sim</module>
     <module>quorate-query</module>
     <module>quorate-app</module>
@@ -433,6 +434,7 @@
                 <include>dev/quorate/admin/*.java</include>
                 <include>dev/quorate/api/*.java</include>
                 <include>dev/quorate/check/*.java</include>
+                <include>dev/quorate/client/*.java</include>
                 <include>dev/quorate/core/*.java</include>
                 <include>dev/quorate/entities/*.java</include>
                 <include>dev/quorate/entity/*.java</include>
@@ -451,6 +453,7 @@
                 <include>dev/quorate/raft/*.java</include>
                 <include>dev/quorate/service/*.java</include>
                 <include>dev/quorate/sim/*.java</include>
+                <include>dev/quorate/spring/*.java</include>
                 <include>dev/quorate/storage/*.java</include>
                 <include>dev/quorate/transport/*.java</include>
                 <include>dev/quorate/types/*.java</include>

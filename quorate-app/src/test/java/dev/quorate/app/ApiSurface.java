@@ -19,6 +19,7 @@ final class ApiSurface {
     private static final Set<String> PACKAGES =
             Set.of(
                     "api",
+                    "client",
                     "entity",
                     "entities",
                     "lock",

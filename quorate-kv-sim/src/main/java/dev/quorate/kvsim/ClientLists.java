@@ -10,6 +10,7 @@ import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Procedures;
+import dev.quorate.node.Transaction;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import java.time.Duration;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Clients append unique numbers to lists, alone and in transactions, and read and watch them. The
 /// final lists then say where each operation must lie in a linearizable history.
 final class ClientLists {
-    static final List<String> KEYS = List.of("ada", "bob", "eve");
+    static final String TYPE = "list";
 
-    private static final String TYPE = "list";
+    private static final List<String> KEYS = NumberLists.KEYS.subList(0, 3);
 
     /// Appends a number, and replies with the new size. A negative one is refused.
     record Append(long number) implements Write<Integer> {}
@@ -38,7 +39,7 @@ final class ClientLists {
     record Content() implements Read<List<Long>> {}
 
     /// The procedure that appends to two lists.
-    record AppendBoth(String first, String second, long number) implements Write<List<Integer>> {}
+    record AppendBoth(String first, String second, long number) implements Write<List<Long>> {}
 
     record Numbers(List<Long> all) {}
 
@@ -48,20 +49,7 @@ final class ClientLists {
                     .onRead(Content.class, (list, _) -> list.get().all());
 
     static final Procedures PROCEDURES =
-            Procedures.of()
-                    .transaction(
-                            AppendBoth.class,
-                            both -> List.of(both.first()),
-                            (tx, both) ->
-                                    List.of(
-                                            tx.ask(
-                                                    LIST,
-                                                    both.first(),
-                                                    new Append(Math.abs(both.number()))),
-                                            tx.ask(
-                                                    LIST,
-                                                    both.second(),
-                                                    new Append(both.number()))));
+            procedures((tx, key, number) -> tx.ask(LIST, key, new Append(number)));
 
     private final SimProgram program;
     private final SimCluster cluster;
@@ -87,6 +75,22 @@ final class ClientLists {
     ClientLists(SimProgram program) {
         this.program = program;
         cluster = program.cluster;
+    }
+
+    /// Appends a number in a transaction, and returns the new size.
+    interface Appender {
+        long append(Transaction tx, String key, long number);
+    }
+
+    static Procedures procedures(Appender appender) {
+        return Procedures.of()
+                .transaction(
+                        AppendBoth.class,
+                        both -> List.of(both.first()),
+                        (tx, both) ->
+                                List.of(
+                                        appender.append(tx, both.first(), Math.abs(both.number())),
+                                        appender.append(tx, both.second(), both.number())));
     }
 
     private static Integer append(EntityHandle<Numbers> list, Append append) {

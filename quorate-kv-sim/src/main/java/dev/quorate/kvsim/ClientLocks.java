@@ -2,7 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.SessionClaim;
-import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.ClientTable;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import java.util.ArrayList;
@@ -87,15 +87,12 @@ final class ClientLocks {
                 });
     }
 
-    /// The claims in group 0 of clients that still run, and have ended all of theirs.
-    String leftBehind(int kept) {
-        MetadataView view = Objects.requireNonNull(cluster.view());
-        int claims =
-                view.registry().values().stream()
-                        .filter(one -> one.key().kind().matches("lock|election"))
-                        .toList()
-                        .size();
-        return claims == kept ? "" : claims + " claims instead of " + kept;
+    /// What group 0 has beyond so many claims and sessions; empty for nothing.
+    String leftBehind(int claims, long sessionsMax) {
+        ClientTable table = Objects.requireNonNull(cluster.view()).registry().clients();
+        return table.claimCount() == claims && table.usage().sessions() <= sessionsMax
+                ? ""
+                : table.claims() + " in " + table.sessions();
     }
 
     private final class Contender implements SessionClaim.Listener {

@@ -1,7 +1,13 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.listener.client.ClientRegistry;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.server.ClientInitializer;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Procedures;
+import dev.quorate.service.Services;
+import dev.quorate.sim.SimCluster;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +22,10 @@ final class ClientPorts {
 
     final SimProgram program;
     final Procedures procedures;
-    private final TreeMap<NodeId, StoreProcess> listening = new TreeMap<>();
+    private final TreeMap<NodeId, Listening> listening = new TreeMap<>();
     private final List<SimSocket> sockets = new ArrayList<>();
+
+    private record Listening(StoreProcess process, ClientInitializer listener) {}
 
     ClientPorts(SimProgram program, Procedures procedures) {
         this.program = program;
@@ -34,10 +42,36 @@ final class ClientPorts {
                         .toList();
     }
 
+    /// Ends the faults of nodes, and waits until all listen.
+    void awaitNodes() {
+        SimCluster cluster = program.cluster;
+        cluster.simulation().heal();
+        cluster.await(
+                "all nodes to listen",
+                ClusterRest.LIMIT,
+                () ->
+                        listening.size() == cluster.config().nodes()
+                                ? ""
+                                : "only " + listening.keySet() + " do");
+    }
+
     /// Serves the clients of a process that has registered.
     void listen(StoreProcess process, StateMachineFactory machines) {
         process.node.startRemote(machines, procedures);
-        listening.put(process.id, process);
+        ListenerOptions options = RespChannel.options(ListenerRole.PLAIN);
+        ClientRegistry clients = new ClientRegistry(process.node, options);
+        // a node with services has no store
+        listening.put(
+                process.id,
+                new Listening(
+                        process,
+                        machines instanceof Services
+                                ? ClientInitializer.withoutStore(
+                                        process.node,
+                                        options,
+                                        clients,
+                                        options.listeners().getFirst())
+                                : process.listen(ListenerRole.PLAIN)));
     }
 
     /// @return null if the node does not listen
@@ -45,14 +79,15 @@ final class ClientPorts {
         if (listening.isEmpty()) {
             return null;
         }
-        StoreProcess node =
+        Listening node =
                 address.equals(BALANCER)
                         ? program.random.pick(List.copyOf(listening.values()))
                         : listening.get(new NodeId(Long.parseLong(address.replace(":1", ""))));
         if (node == null) {
             return null;
         }
-        SimSocket socket = new SimSocket(program.cluster, node, received, reset);
+        SimSocket socket =
+                new SimSocket(program.cluster, node.process(), node.listener(), received, reset);
         sockets.add(socket);
         return socket;
     }

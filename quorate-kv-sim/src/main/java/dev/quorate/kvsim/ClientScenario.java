@@ -2,10 +2,12 @@ package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.raft.RaftConfig;
+import dev.quorate.service.Services;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The scenarios that run the production client against the production listeners, while vShards
-/// move.
+/// The scenarios that run the production client against the production listeners, with entities or
+/// with a service, while vShards move.
 public enum ClientScenario implements CountingScenario {
     /// Faults of nodes; lost and late replies; clients that pause, crash and have wrong clocks.
     CLIENTS,
@@ -32,12 +34,22 @@ public enum ClientScenario implements CountingScenario {
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
         Entities hosted = Entities.of(ClientLists.LIST);
-        SimEntities program = new SimEntities(cluster, hosted, hosted);
-        return program.play("a client", new Run(program, this == CLIENTS_RESTART)::play);
+        ClientPorts ports;
+        if (cluster.random().nextBoolean()) {
+            SimEntities entities = new SimEntities(cluster, hosted, hosted);
+            NumberLists.KEYS.forEach(entities::use);
+            ports = new ClientPorts(entities, ClientLists.PROCEDURES);
+        } else {
+            ports =
+                    new ClientPorts(
+                            new SimService(cluster, Services.of(ServedLists.SERVICE)),
+                            ServedLists.PROCEDURES);
+        }
+        return ports.program.play("a client", new Run(ports, this == CLIENTS_RESTART)::play);
     }
 
     private static final class Run {
-        private final SimEntities program;
+        private final SimProgram program;
         private final SimCluster cluster;
         private final Prng random;
         private final boolean isCalm;
@@ -46,12 +58,13 @@ public enum ClientScenario implements CountingScenario {
         private final ClientLocks locks;
         private final List<SimClient> clients = new ArrayList<>();
 
-        Run(SimEntities program, boolean isCalm) {
-            this.program = program;
+        Run(ClientPorts ports, boolean isCalm) {
+            this.ports = ports;
+            program = ports.program;
             this.isCalm = isCalm;
             cluster = program.cluster;
             random = program.random;
-            ports = new ClientPorts(program, ClientLists.PROCEDURES);
+
             lists = new ClientLists(program);
             locks = new ClientLocks(program);
             lists.isCalm = isCalm;
@@ -59,9 +72,14 @@ public enum ClientScenario implements CountingScenario {
         }
 
         void play() {
-            ClientLists.KEYS.forEach(program::use);
-            program.start(
-                    config(), SECONDS, isCalm ? Faults.NONE : StoreScenario.drawFaults(random));
+            SimConfig config = config();
+            cluster.create(
+                    program,
+                    config,
+                    isCalm ? Faults.NONE : StoreScenario.drawFaults(random),
+                    SECONDS,
+                    ClusterVersion.LATEST);
+            ports.awaitNodes();
             for (int i = 0; i < 3; i++) {
                 addClient();
             }
@@ -109,7 +127,7 @@ public enum ClientScenario implements CountingScenario {
                 cluster.simulation().crash(node);
                 cluster.simulation().run(Duration.ofMillis(random.nextLong(5_000)));
                 cluster.simulation().restart(node);
-                program.awaitNodes();
+                ports.awaitNodes();
             }
         }
 
@@ -141,13 +159,14 @@ public enum ClientScenario implements CountingScenario {
         }
 
         private void check() {
-            program.settle();
+            program.stop();
+            ports.awaitNodes();
             locks.hurry();
             locks.awaitTurns();
             cluster.await(
                     "the end of released claims",
                     ClusterRest.LIMIT,
-                    () -> locks.leftBehind(isCalm ? clients.size() : 0));
+                    () -> locks.leftBehind(isCalm ? clients.size() : 0, Long.MAX_VALUE));
             lists.check(anyClient(), ports);
             locks.isCalm = false;
             clients.forEach(client -> {
@@ -162,7 +181,7 @@ public enum ClientScenario implements CountingScenario {
         }
 
         private String remains() {
-            String claims = locks.leftBehind(0);
+            String claims = locks.leftBehind(0, 0);
             return claims.isEmpty() && ports.connections() > 0
                     ? ports.connections() + " connections"
                     : claims;

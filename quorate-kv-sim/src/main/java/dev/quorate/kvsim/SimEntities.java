@@ -12,8 +12,6 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.metadata.GroupInfo;
-import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.TopologyChange;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.TransactionClient;
@@ -189,15 +187,12 @@ final class SimEntities extends SimProgram {
                                 Faults.fullDisks(random).withLossesMax(0),
                                 StoreScenario.drawFaults(random),
                                 StoreScenario.drawFaults(random)));
-        start(config, seconds, faults);
-    }
 
-    void start(SimConfig config, int seconds, Faults faults) {
         cluster.create(this, config, faults, seconds, ClusterVersion.LATEST);
         awaitNodes();
     }
 
-    void awaitNodes() {
+    private void awaitNodes() {
         cluster.simulation().heal();
         cluster.await(
                 "all nodes to be ready",
@@ -381,28 +376,7 @@ final class SimEntities extends SimProgram {
                         process.node.startEntities(program),
                         transactions,
                         new ArrayList<>());
-        long bootEpoch = starts;
-        process.after(RETRY_NANOS, () -> register(running, bootEpoch));
-    }
-
-    /// Registers a start after its announcement, as a real node does.
-    private void register(Running running, long bootEpoch) {
-        StoreProcess process = running.process();
-        NodeInfo known = process.node.metadata().topology().node(process.id);
-        if (known != null
-                && process.node.version() == ClusterVersion.LATEST
-                && running.gate().isAnnounced()) {
-            if (known.incarnation() == bootEpoch) {
-                ready.put(process.id, running);
-                if (ports != null) {
-                    ports.listen(process, programOf(process.id));
-                }
-                return;
-            }
-            cluster.propose(
-                    process.id, new TopologyChange.Rejoin(known.withIncarnation(bootEpoch)));
-        }
-        process.after(RETRY_NANOS, () -> register(running, bootEpoch));
+        register(process, gate, starts, program, () -> ready.put(process.id, running));
     }
 
     @Override

@@ -1,14 +1,19 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.TopologyChange;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ChangesMissed;
+import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
@@ -16,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// A program on a simulated cluster, the store or a service: its processes, on which operators run
 /// the production steps.
 abstract class SimProgram implements SimApplication {
+    private static final long REGISTER_NANOS = 30_000_000;
+
     final SimCluster cluster;
     final Prng random;
     final LateSteps lateSteps;
@@ -159,6 +167,34 @@ abstract class SimProgram implements SimApplication {
 
     /// Sets up a process that has just started.
     void prepare(StoreProcess process) {}
+
+    /// Registers a start after its announcement, as a real node does, and then serves clients.
+    void register(
+            StoreProcess process,
+            ServiceUpgrade gate,
+            long bootEpoch,
+            StateMachineFactory machines,
+            Runnable whenReady) {
+        process.after(
+                REGISTER_NANOS,
+                () -> {
+                    NodeInfo known = process.node.metadata().topology().node(process.id);
+                    if (known != null
+                            && process.node.version() == ClusterVersion.LATEST
+                            && gate.isAnnounced()) {
+                        if (known.incarnation() == bootEpoch) {
+                            whenReady.run();
+                            Optional.ofNullable(ports)
+                                    .ifPresent(open -> open.listen(process, machines));
+                            return;
+                        }
+                        cluster.propose(
+                                process.id,
+                                new TopologyChange.Rejoin(known.withIncarnation(bootEpoch)));
+                    }
+                    register(process, gate, bootEpoch, machines, whenReady);
+                });
+    }
 
     /// The queries of a running process; null if it has none.
     @Nullable SimQueryPorts queriesOf(NodeId node) {

@@ -40,6 +40,7 @@ final class SimService extends SimProgram {
     long lastSent;
 
     private final List<StoreProcess> waiting = new ArrayList<>();
+    private long starts;
 
     SimService(SimCluster cluster) {
         super(cluster);
@@ -47,11 +48,24 @@ final class SimService extends SimProgram {
         services = NumberLists.services(isMovable);
     }
 
-    /// @param movable a subclass of [NumberLists.Movable]
+    /// @param movable services whose states can move
     SimService(SimCluster cluster, Services movable) {
         super(cluster);
         isMovable = true;
         services = movable;
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        if (ports != null) {
+            starts++;
+            register(
+                    process,
+                    process.node.startServices(starts, services),
+                    starts,
+                    services,
+                    () -> {});
+        }
     }
 
     void write() {

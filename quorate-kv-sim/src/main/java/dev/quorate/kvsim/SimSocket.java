@@ -1,6 +1,6 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.kv.route.ListenerRole;
+import dev.quorate.listener.server.ClientInitializer;
 import dev.quorate.sim.SimCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -52,14 +52,19 @@ final class SimSocket {
         }
     }
 
-    SimSocket(SimCluster cluster, StoreProcess node, Consumer<byte[]> received, Runnable reset) {
+    SimSocket(
+            SimCluster cluster,
+            StoreProcess node,
+            ClientInitializer listener,
+            Consumer<byte[]> received,
+            Runnable reset) {
         this.cluster = cluster;
         this.node = node;
         this.received = received;
         this.reset = reset;
         channel.freezeTime();
         channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
-        node.listen(ListenerRole.PLAIN).serve(channel, ADDRESS, ADDRESS);
+        listener.serve(channel, ADDRESS, ADDRESS);
     }
 
     boolean isOpen() {

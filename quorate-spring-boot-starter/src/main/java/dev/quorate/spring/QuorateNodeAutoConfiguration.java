@@ -1,0 +1,146 @@
+package dev.quorate.spring;
+
+import dev.quorate.listener.QuorateListener;
+import dev.quorate.node.PendingNode;
+import dev.quorate.node.QuorateBuilder;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.ClassUtils;
+
+/// Runs a node if `quorate.node.directory` is set. It hosts the beans that are entities or
+/// services, and is closed after the beans that use it.
+@AutoConfiguration
+@ConditionalOnClass(Quorate.class)
+@ConditionalOnProperty("quorate.node.directory")
+@EnableConfigurationProperties(QuorateNodeProperties.class)
+public class QuorateNodeAutoConfiguration {
+    @Bean
+    @ConditionalOnMissingBean
+    Quorate quorate(
+            QuorateNodeProperties properties,
+            ObjectProvider<StateMachineFactory> factory,
+            ObjectProvider<Entity<?>> entities,
+            ObjectProvider<Service<?, ?, ?>> services,
+            ObjectProvider<Procedures> procedures) {
+        QuorateBuilder builder =
+                Quorate.builder(Path.of(properties.directory()))
+                        .settings(properties.settings())
+                        .machines(factory.getIfAvailable(() -> machinesOf(entities.stream().toList(), services.stream().toList())));
+        Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
+        Optional.ofNullable(properties.secret()).map(Path::of).ifPresent(builder::secret);
+        if (!properties.founders().isEmpty()) {
+            builder.founders(properties.founders());
+        }
+        procedures.ifAvailable(builder::procedures);
+        PendingNode pending = builder.begin();
+        try {
+            return pending.await(properties.startTimeout());
+        } catch (RuntimeException failure) {
+            pending.close();
+            // the node may have become ready just now
+            var unused = pending.ready().thenAccept(Quorate::close);
+            throw failure;
+        }
+    }
+
+    private static StateMachineFactory machinesOf(List<Entity<?>> entities, List<Service<?, ?, ?>> services) {
+        if (entities.isEmpty()) {
+            return Services.of(services.toArray(new Service<?, ?, ?>[0]));
+        }
+        if (!services.isEmpty()) {
+            throw new IllegalStateException(
+                    "a node hosts entities or services, and there are beans of both: turn " + services + " into entities with ServiceAdapter");
+        }
+        require("dev.quorate.entities.Entities", "quorate-entities", "the beans " + entities);
+        return OnDisk.of(entities);
+    }
+
+    private static void require(String className, String artifact, String user) {
+        if (!ClassUtils.isPresent(className, QuorateNodeAutoConfiguration.class.getClassLoader())) {
+            throw new IllegalStateException("add dev.quorate:" + artifact + " to the dependencies, for " + user);
+        }
+    }
+
+    /// Loaded only if `quorate-entities` is there.
+    private static final class OnDisk {
+        private OnDisk() {}
+
+        static StateMachineFactory of(List<Entity<?>> entities) {
+            return Entities.of(entities.toArray(new Entity<?>[0]));
+        }
+    }
+
+    /// The node closes it.
+    @Bean(destroyMethod = "")
+    Coordination quorateCoordination(Quorate node) {
+        return node.coordination();
+    }
+
+    @Bean
+    NodePorts quoratePorts(Quorate node) throws IOException {
+        NodePorts ports = new NodePorts(node, new ArrayDeque<>());
+        QuorateConfig.Doors addresses = node.config().doors();
+        try {
+            if (!addresses.admin().isEmpty()) {
+                require("dev.quorate.admin.NodeAdmin", "quorate-admin", "the setting admin.listen");
+                InetSocketAddress given = Addresses.parse(addresses.admin());
+                InetSocketAddress address = new InetSocketAddress(given.getHostString(), given.getPort());
+                ports.closers().push(NodeAdmin.start(node, node.config().directory(), address)::close);
+            }
+            if (!addresses.redis().isEmpty() || !addresses.redisPlain().isEmpty()) {
+                require("dev.quorate.listener.QuorateListener", "quorate-listener", "the settings redis.*");
+                ports.closers().push(QuorateListener.start(node)::close);
+            }
+            return ports;
+        } catch (IOException | RuntimeException failure) {
+            ports.close();
+            throw failure;
+        }
+    }
+
+    /// The listeners for clients and operators, which serve until the node has handed over its
+    /// groups.
+    record NodePorts(Quorate node, Deque<Runnable> closers) implements AutoCloseable {
+        @Override
+        public void close() {
+            node.drain();
+            closers.forEach(Runnable::run);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static class NodeHealthCheck {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        HealthIndicator quorateHealthIndicator(Quorate node) {
+            return () -> {
+                Lifecycle state = node.lifecycle();
+                String why = state.serving() ? node.health().whyNotReady() : state.describe();
+                return (why.isEmpty() ? Health.up() : Health.down().withDetail("cause", why))
+                        .withDetail("node", node.view().self().toString())
+                        .withDetail("state", state.describe())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({MeterBinder.class, NodeMetrics.class})
+    static class NodeMeterBinder {
+        @Bean
+        @ConditionalOnMissingBean
+        NodeMetrics quorateMetrics(Quorate node) {
+            return new NodeMetrics(node, node.config().directory());
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package dev.quorate.spring;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.transport.ClusterSecret;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.concurrent.locks.Lock;
+import java.util.ConcurrentModificationException;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.springframework.boot.Banner;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/// Three applications form a cluster from their properties, and a fourth one is their client.
+class StarterTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final List<ConfigurableApplicationContext> NODES = new ArrayList<>();
+
+    @TempDir static Path directory;
+    private static List<String> listeners;
+    private static ConfigurableApplicationContext client;
+
+    record Add(long amount) implements Write<Long> {}
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration(exclude = IntegrationAutoConfiguration.class)
+    @EnableSchedulerLock(defaultLockAtMostFor = "10m")
+    static class Application {
+        @Bean
+        Jobs jobs() {
+            return new Jobs();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import(Application.class)
+    static class WithEntity {
+        @Bean
+        Entity<Long> counter() {
+            return Entity.of("counter", 0L).onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()));
+        }
+    }
+
+    static class Jobs {
+        @SchedulerLock(name = "often")
+        public void often(Runnable work) {
+            work.run();
+        }
+
+        @SchedulerLock(name = "daily", lockAtLeastFor = "9m")
+        public void daily(Runnable work) {
+            work.run();
+        }
+    }
+
+    private static ConfigurableApplicationContext start(Class<?> application, String... properties) {
+        return new SpringApplicationBuilder(application)
+                .bannerMode(Banner.Mode.OFF)
+                .registerShutdownHook(false)
+                .properties(properties)
+                .run();
+    }
+
+    private static ConfigurableApplicationContext newClient() {
+        return start(Application.class, "quorate.client.addresses[0]=" + listeners.getFirst(), "quorate.client.deadline=2m");
+    }
+
+    private static String freeAddress() {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        while (true) {
+            // below the ports of outgoing connections
+            int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
+            try (var _ = new ServerSocket(port, 1, loopback);
+                    var _ = new DatagramSocket(port, loopback)) {
+                return "127.0.0.1:" + port;
+            } catch (IOException _) {
+                // it is taken
+            }
+        }
+    }
+
+    @BeforeAll
+    static void formCluster() throws Exception {
+        ClusterSecret.generate(directory.resolve("secret"));
+        List<String> free = Stream.generate(StarterTest::freeAddress).distinct().limit(7).toList();
+        listeners = free.subList(3, 6);
+        List<Callable<ConfigurableApplicationContext>> starts = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String[] properties = {
+                "quorate.node.directory=" + directory.resolve("node" + i),
+                "quorate.node.cluster=shop",
+                "quorate.node.secret=" + directory.resolve("secret"),
+                "quorate.node.founders=" + String.join(",", free.subList(0, 3)),
+                "quorate.node.settings.links.listen=" + free.get(i),
+                "quorate.node.settings.redis.listen=" + listeners.get(i),
+                "quorate.node.settings.admin.listen=" + (i == 0 ? free.getLast() : ""),
+                "quorate.node.settings.journal.segment=16MiB",
+                "quorate.node.settings.limits.drain=200ms"
+            };
+            starts.add(() -> start(WithEntity.class, properties));
+        }
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (Future<ConfigurableApplicationContext> node : threads.invokeAll(starts)) {
+                NODES.add(node.get());
+            }
+        }
+        client = newClient();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        List<Quorate> nodes = NODES.stream().map(node -> node.getBean(Quorate.class)).toList();
+        NODES.parallelStream().forEach(ConfigurableApplicationContext::close);
+        assertThat(nodes).allMatch(node -> node.lifecycle() instanceof Lifecycle.Stopped);
+    }
+
+    private static double meter(ConfigurableApplicationContext application, String name) {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        application.getBean(MeterBinder.class).bindTo(registry);
+        return registry.get(name).meters().stream()
+                .mapToDouble(meter -> meter.measure().iterator().next().getValue())
+                .sum();
+    }
+
+    @Test
+    void anEntityBeanServesNodesAndClientsWhichReportHealthAndMetrics() {
+        ConfigurableApplicationContext node = NODES.getLast();
+        assertThat(client.getBean(QuorateClient.class).entity("counter", "a").ask(new Add(2))).isEqualTo(2);
+        Entity<?> counter = node.getBean(Entity.class);
+        assertThat(node.getBean(Quorate.class).entity(counter, "a").ask(new Add(3))).isEqualTo(5);
+
+        for (ConfigurableApplicationContext one : List.of(client, node)) {
+            await().atMost(LIMIT).until(() -> one.getBean(HealthIndicator.class).health().getStatus(), Status.UP::equals);
+        }
+        assertThat(meter(client, "quorate.client.calls")).isPositive();
+        assertThat(node.getBean(MeterBinder.class)).isInstanceOf(NodeMetrics.class);
+    }
+
+    @Test
+    void aClientWithoutAClusterStartsAndIsDownAndAMisspeltPropertyIsNamed() {
+        String address = "quorate.client.addresses=" + freeAddress();
+        try (ConfigurableApplicationContext alone = start(Application.class, address)) {
+            assertThat(alone.getBean(HealthIndicator.class).health().getStatus()).isEqualTo(Status.DOWN);
+        }
+        assertThatThrownBy(() -> start(Application.class, address, "quorate.client.pasword=x"))
+                .hasStackTraceContaining("quorate.client.pasword");
+    }
+
+    @Test
+    void shedLockRunsAJobInOneApplicationAtATimeAndKeepsItsMinimum() {
+        Jobs here = client.getBean(Jobs.class);
+        Jobs there = NODES.getFirst().getBean(Jobs.class);
+        List<String> ran = new CopyOnWriteArrayList<>();
+
+        here.often(() -> {
+            ran.add("client");
+            // ShedLock is reentrant within a thread
+            CompletableFuture.runAsync(() -> there.often(() -> ran.add("meanwhile"))).join();
+        });
+        there.often(() -> ran.add("node"));
+        there.daily(() -> ran.add("daily"));
+        here.daily(() -> ran.add("daily again"));
+
+        assertThat(ran).containsExactly("client", "node", "daily");
+    }
+
+    @Test
+    void aShedLockOutlivesItsClientAndEndsAtItsTime() {
+        LockConfiguration hour = new LockConfiguration(Instant.now(), "long", Duration.ofHours(1), Duration.ZERO);
+        LockProvider other = client.getBean(LockProvider.class);
+        try (ConfigurableApplicationContext gone = newClient()) {
+            assertThat(gone.getBean(LockProvider.class).lock(hour)).isPresent();
+        }
+        assertThat(other.lock(hour)).isEmpty();
+
+        LockConfiguration second = new LockConfiguration(Instant.now(), "short", Duration.ofHours(1), Duration.ZERO);
+        SimpleLock shortened = other.lock(second).orElseThrow().extend(Duration.ofMillis(100), Duration.ZERO).orElseThrow();
+        await().atMost(LIMIT).until(() -> NODES.getFirst().getBean(LockProvider.class).lock(second).isPresent());
+        assertThat(shortened.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
+    }
+
+    @Test
+    void aLockOfTheRegistryIsReentrantAndReportsItsLoss() throws Exception {
+        LockRegistry other = NODES.getFirst().getBean(LockRegistry.class);
+        Lock lock;
+        long token;
+        try (ConfigurableApplicationContext own = newClient()) {
+            QuorateLockRegistry registry = own.getBean(QuorateLockRegistry.class);
+            lock = registry.obtain("file");
+            assertThat(lock.tryLock()).isTrue();
+            token = registry.<Long, RuntimeException>executeLocked("file", () -> registry.token("file"));
+            assertThat(other.obtain("file").tryLock()).isFalse();
+            assertThat(CompletableFuture.supplyAsync(lock::tryLock).join()).isFalse();
+        }
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+        QuorateLockRegistry next = client.getBean(QuorateLockRegistry.class);
+        assertThat(next.<Long, RuntimeException>executeLocked("file", () -> next.token("file"))).isGreaterThan(token);
+    }
+
+    @Test
+    void springIntegrationElectsOneLeaderAfterTheOther() {
+        LockRegistryLeaderInitiator first = new LockRegistryLeaderInitiator(client.getBean(LockRegistry.class));
+        LockRegistryLeaderInitiator second = new LockRegistryLeaderInitiator(NODES.getFirst().getBean(LockRegistry.class));
+        try {
+            first.start();
+            await().atMost(LIMIT).until(first.getContext()::isLeader);
+            second.start();
+            await().atMost(LIMIT).until(() -> NODES.getFirst().getBean(Quorate.class).metadata().view().registry().valuesOf("lock", "leader").size() == 1);
+            assertThat(second.getContext().isLeader()).isFalse();
+            first.stop();
+            await().atMost(LIMIT).until(second.getContext()::isLeader);
+        } finally {
+            first.destroy();
+            second.destroy();
+        }
+    }
+}

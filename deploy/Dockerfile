@@ -1,6 +1,7 @@
 # An image of Quorate. From the source tree, after `mvn package`:
 #   docker build -t quorate -f deploy/Dockerfile quorate-app/target
-# A node's directory, as `quorate init` or `quorate join` makes it, belongs in /var/lib/quorate.
+# The node's directory is /var/lib/quorate. An empty one needs the variables QUORATE_CLUSTER_NAME,
+# QUORATE_CLUSTER_SECRET_FILE and QUORATE_CLUSTER_FOUNDERS.
 FROM eclipse-temurin:25-jre
 ARG VERSION=0.1.0-SNAPSHOT
 ADD quorate-${VERSION}.tar.gz /opt/

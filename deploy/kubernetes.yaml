@@ -67,26 +67,15 @@ spec:
                 labelSelector:
                   matchLabels: {app: quorate}
       initContainers:
-        # the first start takes the node's directory from the secret; later ones find it on the volume
-        - name: directory
+        # some storage drivers apply fsGroup at each mount, whatever the policy
+        - name: file-modes
           image: quorate
           command: [bash, -ceu]
           args:
             - |
-              cd /var/lib/quorate
-              if [ ! -e node ]; then
-                  # under another name, so that an interrupted start leaves no half of a node
-                  rm -rf node.new
-                  mkdir node.new
-                  tar -xzf "/founders/$HOSTNAME.tar.gz" -C node.new
-                  sync -f node.new
-                  mv node.new node
-              fi
-              # some storage drivers apply fsGroup at each mount, whatever the policy
-              chmod -R go-rwx node
+              [ ! -e /var/lib/quorate/node ] || chmod -R go-rwx /var/lib/quorate/node
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
-            - {name: founders, mountPath: /founders}
       containers:
         - name: quorate
           image: quorate
@@ -96,6 +85,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - {name: QUORATE_CLUSTER_NAME, value: "quorate"}
+            - {name: QUORATE_CLUSTER_SECRET_FILE, value: "/run/secrets/quorate/secret"}
+            # stays the same when `replicas` grows
+            - {name: QUORATE_CLUSTER_FOUNDERS, value: "quorate-0.quorate,quorate-1.quorate,quorate-2.quorate"}
+            # once the cluster exists, add QUORATE_CLUSTER_ID with the id that `quorate status` shows
             - {name: QUORATE_LINKS_LISTEN, value: "0.0.0.0:7400"}
             - {name: QUORATE_LINKS_ANNOUNCE, value: "$(POD).quorate:7400"}
             - {name: QUORATE_REDIS_LISTEN, value: "0.0.0.0:6379"}
@@ -136,9 +130,11 @@ spec:
             limits: {memory: 2Gi}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
+            - {name: secret, mountPath: /run/secrets/quorate, readOnly: true}
       volumes:
-        - name: founders
-          secret: {secretName: quorate-founders, optional: true}
+        # members also start without it
+        - name: secret
+          secret: {secretName: quorate, optional: true, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
-import dev.quorate.node.Founders;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.transport.ClusterSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -29,36 +32,30 @@ class ContainerFilesTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     @Tag("full")
-    void podStartsAfterAnInterruptedUnpackingAndAfterTheKubeletHasChangedModes() throws Exception {
-        Path founder = directory.resolve("founder");
-        Map<String, String> settings = Map.of("engine.kind", "memory", "journal.segment", "8MiB");
+    void podStartsEmptyAndAfterTheKubeletHasChangedModes() throws Exception {
         FreePorts ports = new FreePorts(new Random());
         String links = "127.0.0.1:" + ports.any();
         int admin = ports.any();
-        Founders.prepare(
-                new Founders.Plan(
-                        List.of(
-                                new Founders.Founder(
-                                        founder, links, "", "127.0.0.1:" + admin, settings)),
-                        1,
-                        1,
-                        directory.resolve("ca")));
         String init =
                 Files.readString(DEPLOY.resolve("kubernetes.yaml"))
                         .replaceFirst("(?s).*? - \\|\n(.*?)\n *volumeMounts:.*", "$1")
-                        .replace("/var/lib/quorate", directory + "/volume")
-                        .replace("/founders/$HOSTNAME", directory + "/secret");
-        assertThat(
-                        bash(
-                                "mkdir volume; tar -czf whole -C founder .; head -c -200 whole >"
-                                        + " secret.tar.gz"))
-                .isZero();
-
-        assertThat(bash(init)).isNotZero();
-        assertThat(directory.resolve("volume/node")).doesNotExist();
-        assertThat(bash("mv whole secret.tar.gz\n" + init)).isZero();
+                        .replace("/var/lib/quorate", directory + "/volume");
+        assertThat(bash("mkdir volume\n" + init)).isZero();
+        ClusterSecret.generate(directory.resolve("secret"));
+        Path node = Files.createDirectory(directory.resolve("volume/node"));
+        Files.write(
+                node.resolve(QuorateConfig.FILE),
+                List.of(
+                        "cluster = {name = 'pod', secret-file = '../../secret', founders = '"
+                                + links
+                                + "', groups = 1}",
+                        "links.listen = '" + links + "'",
+                        "admin.listen = '127.0.0.1:" + admin + "'",
+                        "engine.kind = 'memory'",
+                        "journal.segment = '8MiB'"));
+        WaitingNode.awaitCluster(node);
         // the secret is deleted, and the volume is mounted again with fsGroup
-        assertThat(bash("rm secret.tar.gz; chmod -R g+rwX volume\n" + init)).isZero();
+        assertThat(bash("rm secret; chmod -R g+rwX volume\n" + init)).isZero();
 
         try (RunningNode _ = RunningNode.start(directory.resolve("volume/node"))) {
             for (String path : List.of("/health", "/health/ready", "/health/live")) {
@@ -74,7 +71,33 @@ class ContainerFilesTest {
         }
     }
 
-    private static String probe(int port, String request) throws IOException {
+    @Test
+    void eachReplicaOfTheExamplesIsAFounder() throws IOException {
+        assertReplicasAreFounders(
+                "compose.yaml", "(QUORATE_\\w+): (\\S+)", List.of("n1", "n2", "n3"));
+        assertReplicasAreFounders(
+                "kubernetes.yaml",
+                "name: (QUORATE_\\w+), value: \"(.*)\"",
+                List.of("quorate-0", "quorate-1", "quorate-2"));
+    }
+
+    private void assertReplicasAreFounders(String file, String variable, List<String> hosts)
+            throws IOException {
+        for (String host : hosts) {
+            Map<String, String> environment = new HashMap<>(Map.of("HOSTNAME", host));
+            Pattern.compile(variable)
+                    .matcher(Files.readString(DEPLOY.resolve(file)).replace("$(POD)", host))
+                    .results()
+                    .forEach(found -> environment.put(found.group(1), found.group(2)));
+            QuorateConfig config = QuorateConfig.load(directory, environment, Map.of());
+            assertThat(config.formation().founders())
+                    .hasSameSizeAs(hosts)
+                    .element(hosts.indexOf(host))
+                    .isEqualTo(config.links().announced());
+        }
+    }
+
+    static String probe(int port, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             String head = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
             socket.setSoTimeout(60_000);

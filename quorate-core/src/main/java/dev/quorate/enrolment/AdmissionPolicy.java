@@ -139,7 +139,7 @@ public final class AdmissionPolicy {
 
     private Verdict replace(MetadataView view, NodeInfo member, MetadataEntry join) {
         NodeId old = member.id();
-        List<NodeId> silent = new ArrayList<>(silence.silent());
+        List<NodeId> silent = new ArrayList<>(silence.silent(view));
         if (!silent.remove(old)) {
             return new NameInUse(
                     "two live nodes have the name %s: member %s still answers"

@@ -36,7 +36,7 @@ public record Claim(
     String roleRefusal(MetadataView view) {
         return isObserver() && !ClusterFeature.OBSERVERS.isIn(view.version())
                 ? "an observer can join once the upgrade of the cluster is finalized: older nodes"
-                      + " would let it vote"
+                        + " would let it vote"
                 : "";
     }
 

@@ -7,7 +7,9 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Measures for how long the other members have been silent, as one node observes it (rule F4).
@@ -21,6 +23,7 @@ public final class MemberSilence {
     private static final long GAP_NANOS_MAX = 4 * PERIOD_NANOS;
 
     private final Map<NodeId, Long> silentSinceNanos = new TreeMap<>();
+    private final Set<NodeId> heard = new TreeSet<>();
     private long observedNanos;
 
     /// Records which members answer now.
@@ -31,9 +34,11 @@ public final class MemberSilence {
             silentSinceNanos.clear();
         }
         observedNanos = nowNanos;
+        heard.clear();
         silentSinceNanos.keySet().removeIf(node -> view.topology().node(node) == null);
         for (NodeInfo node : view.topology().nodes()) {
             if (isHeard.test(node.id())) {
+                heard.add(node.id());
                 silentSinceNanos.remove(node.id());
             } else {
                 silentSinceNanos.putIfAbsent(node.id(), nowNanos);
@@ -41,9 +46,12 @@ public final class MemberSilence {
         }
     }
 
-    /// The members that did not answer at the last observation.
-    List<NodeId> silent() {
-        return List.copyOf(silentSinceNanos.keySet());
+    /// The members that did not answer at the last observation, or have joined since.
+    List<NodeId> silent(MetadataView view) {
+        return view.topology().nodes().stream()
+                .map(NodeInfo::id)
+                .filter(node -> !heard.contains(node))
+                .toList();
     }
 
     /// For how long a member had been silent at the last observation.

@@ -112,11 +112,21 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
                 steps.put(info.id(), step(view, found, of(info, survivors), indexGap));
             }
         }
+        steps.values().forEach(step -> requireVoter(view, step.leader().node()));
         if (!zeroIsAvailable) {
             steps.computeIfPresent(
                     GroupId.METADATA, (_, zero) -> withRemoval(zero, metadata, steps, firstNew));
         }
         return List.copyOf(steps.values());
+    }
+
+    private static void requireVoter(MetadataView view, NodeId node) {
+        if (Objects.requireNonNull(view.topology().node(node)).isObserver()) {
+            throw new RecoveryRefused(
+                    node
+                            + " is an observer, and would become a voter: repeat this without its"
+                            + " directory, and let the node join again with an empty one");
+        }
     }
 
     private void requireUsable(MetadataView view, boolean zeroIsAvailable) {

@@ -104,14 +104,7 @@ public final class Founders {
     /// @throws IOException if a file cannot be written
     public static ClusterId prepare(Plan plan) throws IOException {
         requireBlank(plan.founders());
-        for (Founder founder : plan.founders()) {
-            if (SettingsFile.check(founder.directory(), settings(founder))
-                    .formation()
-                    .isObserver()) {
-                throw new IllegalArgumentException(
-                        "a founder votes, so its cluster.role cannot be observer");
-            }
-        }
+        plan.founders().forEach(Founders::checkSettings);
         ClusterId cluster = newClusterId();
         boolean linked = plan.founders().stream().noneMatch(one -> one.links().isEmpty());
         if (!linked && plan.founders().size() > 1) {
@@ -171,6 +164,13 @@ public final class Founders {
                 Files.deleteIfExists(file);
             }
             throw failure;
+        }
+    }
+
+    private static void checkSettings(Founder founder) {
+        if (SettingsFile.check(founder.directory(), settings(founder)).formation().isObserver()) {
+            throw new IllegalArgumentException(
+                    "a founder votes, so its cluster.role cannot be observer");
         }
     }
 

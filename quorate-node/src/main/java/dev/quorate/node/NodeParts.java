@@ -183,10 +183,9 @@ final class NodeParts {
         reactor.coordinateFor(transactions);
         queries = startQueries(start, factory);
         membership = new Membership(port, view::view);
-        security = start.security(catalog, peers, port);
+        security = start.security(catalog, peers, port, this::isHeard);
         if (security != null) {
             register("identity", security::close, "reactor", "links", "peers");
-            security.admitBySecret(start.config(), this::isHeard);
         }
         serviceUpgrade = startServiceUpgrade(factory);
         registration.start(serviceUpgrade::isAnnounced);

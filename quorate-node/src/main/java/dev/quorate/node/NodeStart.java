@@ -49,6 +49,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
+import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The steps from a directory to the subsystems of a running node.
@@ -92,10 +94,6 @@ final class NodeStart {
         identity = issuers == null ? null : identity(config);
         directory.requireKey(
                 decision, identity == null ? Bytes.EMPTY : identity.now().spkiSha256());
-    }
-
-    QuorateConfig config() {
-        return config;
     }
 
     Network network() {
@@ -262,21 +260,30 @@ final class NodeStart {
     /// Opens the enrolment listener and starts the renewal of certificates; null on a node without
     /// links.
     @SuppressWarnings("deprecation") // deprecated for applications only
-    @Nullable ClusterSecurity security(ClusterCatalog catalog, PeerBook peers, MetadataPort port) {
+    @Nullable ClusterSecurity security(
+            ClusterCatalog catalog, PeerBook peers, MetadataPort port, Predicate<NodeId> isHeard) {
         if (identity == null || issuers == null) {
             return null;
         }
         String enrol = config.links().enrol();
-        return ClusterSecurity.start(
-                new ClusterSecurity.Settings(
-                        config.directory(),
-                        Addresses.own(enrol, network.names()),
-                        config.links().certificateValidity(),
-                        catalog.peers()),
-                identity,
-                issuers,
-                peers,
-                port);
+        ClusterSecurity security =
+                ClusterSecurity.start(
+                        new ClusterSecurity.Settings(
+                                config.directory(),
+                                Addresses.own(enrol, network.names()),
+                                config.links().certificateValidity(),
+                                catalog.peers()),
+                        identity,
+                        issuers,
+                        peers,
+                        port);
+        try {
+            security.admitBySecret(config, isHeard);
+        } catch (StartRefused damagedFile) {
+            security.close();
+            throw damagedFile;
+        }
+        return security;
     }
 
     private static IssuerStore issuers(QuorateConfig config, StartDecision decision) {

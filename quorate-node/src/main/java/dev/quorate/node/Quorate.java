@@ -20,6 +20,7 @@ import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.VShards;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.formation.FirstStart;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
@@ -161,7 +162,12 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @throws StartRefused if it could not; the message gives the reason
     public static void check(QuorateConfig config) {
-        var _ = new NodeStart(config, Network.DEFAULT);
+        FirstStart first = new FirstStart(config);
+        if (first.isNeeded()) {
+            first.requireSecret();
+        } else {
+            var _ = new NodeStart(config, Network.DEFAULT);
+        }
     }
 
     /// Starts a node with another transport for snapshots.

@@ -168,6 +168,18 @@ class QuorateBuilderTest {
         Files.delete(secret);
         assertThatThrownBy(node(0, 1)::start).hasMessageContaining("missing or empty");
         assertThat(home(0)).doesNotExist();
+        QuorateConfig config =
+                QuorateConfig.load(
+                        home(0),
+                        Map.of(),
+                        Map.of(
+                                "cluster.name",
+                                "a",
+                                "cluster.founders",
+                                names.get(0),
+                                "cluster.secret-file",
+                                secret.toString()));
+        assertThatThrownBy(() -> Quorate.check(config)).hasMessageContaining("missing or empty");
     }
 
     @Test

@@ -48,7 +48,7 @@ public record Report(
                 requests.rejected(),
                 requests.unknown(),
                 undecided,
-                nodes.stream().mapToInt(SimNode::incarnation).sum() - nodes.size(),
+                nodes.stream().mapToInt(node -> Math.max(0, node.incarnation() - 1)).sum(),
                 world.undetected,
                 world.trace.hash());
     }

@@ -3,6 +3,7 @@ package dev.quorate.examples.manual;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.QuorateBuilder;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ReplicaChecks;
@@ -21,6 +22,18 @@ import java.util.function.IntConsumer;
 /// The examples of `docs/embedding.md` on founding a cluster and following its changes.
 final class ClusterExamples {
     private ClusterExamples() {}
+
+    static void form(Consumer<Quorate> serve) {
+        QuorateBuilder builder =
+                Quorate.builder(Path.of("/data"))
+                        .cluster("orders")
+                        .secret(Path.of("/run/secrets/orders"))
+                        .founders("orders-0.orders", "orders-1.orders", "orders-2.orders")
+                        .machines(Services.of(Stock.SERVICE));
+        try (Quorate node = builder.start()) {
+            serve.accept(node);
+        }
+    }
 
     static void found() throws IOException {
         List<Founders.Founder> founders = new ArrayList<>();

@@ -12,13 +12,13 @@ public enum SettingKey {
             SettingType.NAME,
             "",
             "name of the cluster that a node with an empty directory founds or joins; needs"
-                + " cluster.secret-file and cluster.founders"),
+                    + " cluster.secret-file and cluster.founders"),
     CLUSTER_SECRET_FILE(
             "cluster.secret-file",
             SettingType.FILE,
             "",
             "file with the secret that admits nodes, from quorate secret; read at each use. Any of"
-                + " up to four lines is accepted, and an empty file admits no node"),
+                    + " up to four lines is accepted, and an empty file admits no node"),
     CLUSTER_FOUNDERS(
             "cluster.founders",
             SettingType.HOSTS,
@@ -29,7 +29,7 @@ public enum SettingKey {
             SettingType.CLUSTER_ID,
             "",
             "id of the existing cluster: the node joins no other one, and takes part in no"
-                + " founding"),
+                    + " founding"),
     CLUSTER_GROUPS(
             "cluster.groups",
             SettingType.COUNT,
@@ -45,7 +45,7 @@ public enum SettingKey {
             SettingType.ROLE,
             "voter",
             "observer for a node that never votes, stores no group's data and never gets the CA's"
-                + " key; fixed when the node joins"),
+                    + " key; fixed when the node joins"),
     LINKS_LISTEN(
             "links.listen",
             SettingType.ADDRESS,

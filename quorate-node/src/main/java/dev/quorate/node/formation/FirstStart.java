@@ -82,6 +82,22 @@ public final class FirstStart {
         }
     }
 
+    /// Checks the file with the secret.
+    ///
+    /// @throws StartRefused if it has no usable secret
+    public void requireSecret() {
+        try {
+            if (ClusterSecret.read(settings.secretFile()).isEmpty()) {
+                throw new StartRefused(
+                        settings.secretFile()
+                                + " is missing or empty: cluster.secret-file needs a secret, which"
+                                + " `quorate secret` makes");
+            }
+        } catch (IOException e) {
+            throw new StartRefused(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     /// Makes [#run] return soon.
     public void cancel() {
         isCancelled = true;
@@ -97,17 +113,10 @@ public final class FirstStart {
         if (!isNeeded()) {
             return true;
         }
-        try {
-            if (ClusterSecret.read(settings.secretFile()).isEmpty()) {
-                throw new StartRefused(
-                        settings.secretFile()
-                                + " is missing or empty: cluster.secret-file needs a secret, which"
-                                + " `quorate secret` makes");
-            }
-            try (EnrolmentServer _ = listen()) {
-                while (files.isEmpty() && !isCancelled) {
-                    runWith(files.begin());
-                }
+        requireSecret();
+        try (EnrolmentServer _ = listen()) {
+            while (files.isEmpty() && !isCancelled) {
+                runWith(files.begin());
             }
             return !isCancelled;
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
@@ -166,7 +175,7 @@ public final class FirstStart {
         }
     }
 
-    /// @return whether further steps follow
+    /// Executes a step, and returns whether further steps follow.
     private boolean execute(Formation.Step step, Formation current, Inquiry own, KeyPair keys)
             throws IOException, InterruptedException {
         switch (step) {

@@ -236,7 +236,7 @@ public final class ClusterSecurity implements AutoCloseable {
         if (self != null && self.isObserver()) {
             throw new SecurityRefused(
                     "An observer never has the key of an authority; run the command on another"
-                        + " node.");
+                            + " node.");
         }
         CaCertificate staged = view.trust().staged();
         if (staged != null && brought == null) {

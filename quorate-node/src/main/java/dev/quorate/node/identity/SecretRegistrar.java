@@ -166,7 +166,7 @@ final class SecretRegistrar implements SecretExchange.Host, AutoCloseable {
         }
     }
 
-    /// @return why group 0 rejected the entry, or `otherwise`
+    /// Proposes the entry, and returns why group 0 rejected it, or `otherwise`.
     private String propose(
             MetadataView view, AdmissionPolicy.Register step, Inquiry inquiry, String otherwise) {
         Outcome outcome = issuer.propose(view, step.entry());

@@ -97,7 +97,7 @@ public final class NodeRegistration {
         if (isObserver && !recorded.isObserver()) {
             otherRole =
                     "cluster.role is observer, but this node joined as a voter: restore the"
-                        + " setting, or let the node leave and join with an empty directory";
+                            + " setting, or let the node leave and join with an empty directory";
         }
         if (recorded.incarnation() >= bootEpoch) {
             staleStart =

@@ -79,7 +79,11 @@ public final class FormationRun {
             add("host" + i + ":7400", i > founders && random.chance(0.4));
         }
         if (random.chance(0.25)) {
-            twin = add(random.pick(machines).name, /* isObserver= */ false);
+            FormingMachine original = random.pick(machines);
+            twin = add(original.name, original.isObserver);
+        }
+        if (random.chance(0.05)) {
+            machines.get(random.nextInt(founders)).isObserver = true;
         }
         if (founders > 1 && random.chance(0.25)) {
             List<String> rotated = new ArrayList<>(list);
@@ -111,7 +115,7 @@ public final class FormationRun {
         runFor(Formation.ROUND_NANOS);
         while (!isWhole() && !needsOperator()) {
             if (now() > untilNanos) {
-                throw world.stuck("the nodes did not form one whole cluster");
+                throw world.stuck("the nodes did not form one whole cluster: " + describe());
             }
             machines.stream().filter(this::isCastOut).forEach(this::reinstall);
             runFor(SECOND);
@@ -182,7 +186,10 @@ public final class FormationRun {
         for (FormingMachine machine : machines) {
             machine.side = 0;
             machine.isResolvable = true;
-            if (!machine.founders.equals(list)) {
+            boolean isMiscast =
+                    machine.isObserver && machine.number <= list.size() && machine.seat == null;
+            if (isMiscast || !machine.founders.equals(list)) {
+                machine.isObserver &= !isMiscast;
                 machine.founders = list;
                 machine.crash();
             }
@@ -234,11 +241,14 @@ public final class FormationRun {
         require(cluster() == null, "a second cluster was founded");
         require(first.expected == null, "a node with cluster.id has founded a cluster");
         List<Bytes> keys = founding.founders().stream().map(Inquiry::key).toList();
-        require(keys.getFirst().equals(first.savedKey), "the founder's own key is not pinned");
+        require(keys.contains(first.savedKey), "the founder's own key is not pinned");
+        require(
+                founding.nodes().stream().noneMatch(NodeInfo::isObserver),
+                "an observer is a founder");
         ClusterId id = new ClusterId(0, ++clusters);
         ReducedCluster cluster =
                 new ReducedCluster(id, keys, founding.entry(id, 2, FormingMachine.AUTHORITY));
-        return take(new Seat(cluster, new NodeId(1), true, true));
+        return take(new Seat(cluster, new NodeId(keys.indexOf(first.savedKey) + 1L), true, true));
     }
 
     InquiryReply grant(Seat seat) {
@@ -281,7 +291,7 @@ public final class FormationRun {
             List<NodeId> silent =
                     cluster.view().topology().nodes().stream()
                             .map(NodeInfo::id)
-                            .filter(node -> !heard.contains(node) && hasRun(cluster, node))
+                            .filter(node -> !heard.contains(node))
                             .toList();
             require(
                     Majorities.strandedWithout(cluster.view(), old, silent).isEmpty(),
@@ -296,10 +306,6 @@ public final class FormationRun {
                         requireUniqueNames(cluster.view());
                     }
                 });
-    }
-
-    private static boolean hasRun(ReducedCluster cluster, NodeId node) {
-        return Objects.requireNonNull(cluster.view().topology().node(node)).incarnation() > 0;
     }
 
     private void requireUniqueNames(MetadataView view) {
@@ -380,6 +386,24 @@ public final class FormationRun {
             }
         }
         return null;
+    }
+
+    private String describe() {
+        ReducedCluster cluster = cluster();
+        if (cluster == null) {
+            return "all founders are empty";
+        }
+        StringBuilder text = new StringBuilder();
+        for (NodeInfo node : cluster.view().topology().nodes()) {
+            text.append(
+                    "%s %s %s %s; "
+                            .formatted(
+                                    node.id(), node.linksAddress(), node.state(), node.labels()));
+        }
+        for (GroupInfo group : cluster.view().routing().groups()) {
+            text.append("%s %s to %s; ".formatted(group.id(), group.voters(), group.members()));
+        }
+        return text.toString();
     }
 
     private boolean isWhole() {

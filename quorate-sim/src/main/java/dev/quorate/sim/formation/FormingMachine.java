@@ -32,7 +32,7 @@ final class FormingMachine {
 
     final int number;
     final String name;
-    final boolean isObserver;
+    boolean isObserver;
     List<String> founders;
     @Nullable ClusterId expected;
     boolean isResolvable = true;

@@ -51,7 +51,7 @@ final class ReducedCluster {
         return state.view();
     }
 
-    /// @return false if the entry is rejected
+    /// Applies the entry; false if it is rejected.
     boolean apply(MetadataEntry entry) {
         MetadataState.Step step = state.apply(state.index() + 1, state.index() + 1, entry);
         state = step.state();

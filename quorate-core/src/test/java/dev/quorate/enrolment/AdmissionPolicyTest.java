@@ -1,0 +1,89 @@
+package dev.quorate.enrolment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.TopologyChange;
+import dev.quorate.metadata.WireRange;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// The decisions that the scenario `one-configuration` does not reach or check.
+class AdmissionPolicyTest {
+    private static final Bytes AUTHORITY = TestMetadata.FIRST_CA.sha256();
+    private static final List<String> FOUNDERS = List.of("host1:1", "host2:1", "host3:1");
+
+    private final TestMetadata metadata = new TestMetadata();
+    private final AdmissionPolicy policy =
+            new AdmissionPolicy(
+                    new ClusterId(1, 2),
+                    new NodeId(1),
+                    List.of(TestMetadata.hash(1), TestMetadata.hash(2), TestMetadata.hash(3)),
+                    1);
+
+    @Test
+    void aFounderThatHasRunGetsNoSecondTicket() {
+        Inquiry founder = inquiry(2, "host2:1", Map.of());
+        assertThat(policy.decideAlone(metadata.view(), AUTHORITY, founder))
+                .isEqualTo(new AdmissionPolicy.HandTicket(new NodeId(2), AUTHORITY));
+
+        metadata.apply(new TopologyChange.Rejoin(TestMetadata.node(2).withIncarnation(1)));
+
+        assertThat(policy.decideAlone(metadata.view(), AUTHORITY, founder))
+                .isEqualTo(new AdmissionPolicy.Decline(new InquiryReply.KeySpent()));
+    }
+
+    @Test
+    void aSecondNodeWithTheNameOfALiveMemberIsReported() {
+        policy.observe(metadata.view(), _ -> true, 0);
+
+        assertThat(policy.decide(metadata.view(), inquiry(9, "host2:1", Map.of())))
+                .isEqualTo(
+                        new AdmissionPolicy.NameInUse(
+                                "two live nodes have the name host2:1: member n2 still answers"));
+    }
+
+    @Test
+    void anObserverWaitsForTheUpgradeOfTheCluster() {
+        Inquiry observer = inquiry(9, "host9:1", Map.of(NodeInfo.VOTER, NodeInfo.NO));
+
+        assertThat(policy.decide(metadata.view(), observer).toString())
+                .contains("once the upgrade of the cluster is finalized");
+    }
+
+    @Test
+    void aNodeGivesUpOnlyIfMostFoundersRefuseItsSecret() {
+        Formation formation = new Formation(inquiry(9, "host9:1", Map.of()), 0);
+        formation.keySaved();
+        InquiryReply denied = new InquiryReply.Denied("wrong secret");
+        long laterNanos = 10 * Formation.ROUND_NANOS;
+
+        var _ = formation.step(0);
+        formation.replied(1, "host1:1", denied);
+        assertThat(formation.step(Formation.ROUND_NANOS)).isInstanceOf(Formation.Sleep.class);
+        assertThat(formation.waitingFor()).contains("host1:1 (wrong secret)");
+
+        var _ = formation.step(laterNanos);
+        formation.replied(2, "host1:1", denied);
+        formation.replied(2, "host2:1", denied);
+        assertThat(formation.step(2 * laterNanos)).isInstanceOf(Formation.Abort.class);
+    }
+
+    private static Inquiry inquiry(int key, String name, Map<String, String> labels) {
+        Claim claim =
+                new Claim(
+                        Bytes.EMPTY,
+                        TestMetadata.hash(key),
+                        name,
+                        "",
+                        new TreeMap<>(),
+                        new TreeMap<>(labels),
+                        new WireRange(1, 1));
+        return new Inquiry(claim, Bytes.EMPTY, FOUNDERS, null);
+    }
+}

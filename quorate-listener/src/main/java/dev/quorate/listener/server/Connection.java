@@ -256,7 +256,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             progress = take();
             commands.start();
             startExclusive();
-            if (inputEnded) {
+            if (inputEnded || last != null) {
                 remote.endWaits();
             }
             progress |= answer(ctx);
@@ -270,7 +270,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!inputEnded) {
             ctx.channel().config().setAutoRead(mayTake());
         } else if (pending.isEmpty()
-                ? tagged.isEmpty() && pushes.isEmpty() && mayTake()
+                ? hasPushedAll() && mayTake()
                 : INPUT_ENDED.equals(pending.getFirst().reply())) {
             end();
             ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -496,7 +496,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private boolean ready() {
         PendingAnswer slot = pending.peek();
-        return slot != null && slot.reply() != null && !INPUT_ENDED.equals(slot.reply());
+        return slot != null
+                && slot.reply() != null
+                && !INPUT_ENDED.equals(slot.reply())
+                && (slot != last || hasPushedAll());
+    }
+
+    private boolean hasPushedAll() {
+        return tagged.isEmpty() && pushes.isEmpty();
     }
 
     private void end() {

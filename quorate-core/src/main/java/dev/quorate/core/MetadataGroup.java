@@ -47,12 +47,14 @@ final class MetadataGroup implements Applier, MetadataListener {
     private long stampMicros;
     private long savedIndex;
     private boolean saving;
+    private boolean isOverShare;
 
     private @Nullable GroupReplica batchOf;
     private long batchEnd;
     private @Nullable String batchFailure;
     private long foundedInTerm;
     private boolean changed;
+    private boolean concernsClients;
     private boolean founded;
 
     /// @param founding the entry that founds the cluster; null if this node does not found one
@@ -153,6 +155,20 @@ final class MetadataGroup implements Applier, MetadataListener {
         savedIndex = Math.max(savedIndex, index);
     }
 
+    /// Notes whether the log exceeds its share of the journal.
+    void overShare(boolean isOver) {
+        isOverShare = isOver;
+    }
+
+    /// Saves and compacts while the log exceeds its share. A few large entries can fill the share
+    /// before the next regular save, and the group takes no further ones until it is free.
+    void freeShare(GroupReplica group) {
+        if (isOverShare) {
+            save(group, 1);
+            group.step(new RaftInput.Compact());
+        }
+    }
+
     /// Whether the lane is saving the state.
     boolean isSaving() {
         return saving;
@@ -194,6 +210,7 @@ final class MetadataGroup implements Applier, MetadataListener {
     public void changed(MetadataView before, MetadataView after) {
         changed = true;
         founded = after.founded();
+        concernsClients |= after.registry().concernsClientsSince(before.registry());
         turn.emit(new NodeEffect.MetadataChanged(before, after));
         if (!before.founded() && after.founded()) {
             turn.trace(
@@ -272,7 +289,13 @@ final class MetadataGroup implements Applier, MetadataListener {
         if (failure != null) {
             group.applyFailed(failure);
         }
+        if (concernsClients) {
+            // a lock that waited for the next heartbeat would take a hundred times as long
+            concernsClients = false;
+            group.step(new RaftInput.AnnounceCommit());
+        }
         save(group, saveEvery);
+        freeShare(group);
         return group;
     }
 

@@ -332,7 +332,7 @@ public final class NodeCore {
             case NodeInput.StateRoom(GroupId group, boolean isFull) -> stateRoom(group, isFull);
             case NodeInput.JournalShare(GroupId group, boolean isOver) -> {
                 turn.admission().share(group, isOver);
-                registry.step(group, new RaftInput.Compact());
+                registry.shareChanged(group, isOver);
             }
             case NodeInput.JournalPressed() -> registry.compact();
             case NodeInput.DiskMeasured(var space) -> reserve.measured(space, registry);

@@ -173,6 +173,23 @@ final class ReplicaRegistry implements GroupHost {
             metadata.saved(index);
         }
         step(id, new RaftInput.DurablyApplied(index));
+        freeMetadataShare(id);
+    }
+
+    /// A group has begun or ceased to exceed its share of the journal.
+    void shareChanged(GroupId id, boolean isOver) {
+        if (id.equals(GroupId.METADATA)) {
+            metadata.overShare(isOver);
+        }
+        freeMetadataShare(id);
+        step(id, new RaftInput.Compact());
+    }
+
+    private void freeMetadataShare(GroupId id) {
+        GroupReplica zero = id.equals(GroupId.METADATA) ? replicas.find(id) : null;
+        if (zero != null) {
+            metadata.freeShare(zero);
+        }
     }
 
     /// The free disk space has changed.

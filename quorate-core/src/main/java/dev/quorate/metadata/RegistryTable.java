@@ -176,6 +176,14 @@ public final class RegistryTable {
         return new RegistryTable(values, sessions, all, sequences, next);
     }
 
+    /// Whether a client may wait for one of the changes since an earlier table.
+    ///
+    /// @hidden
+    public boolean concernsClientsSince(RegistryTable earlier) {
+        return !clients.equals(earlier.clients)
+                || (clients.claimCount() > 0 && !values.equals(earlier.values));
+    }
+
     /// The kinds and names whose values or claims differ from those of an earlier table. The time
     /// depends on the number of changes.
     ///

@@ -110,7 +110,7 @@ final class HeartbeatRounds {
 
     /// Starts a round of heartbeats. Answers confirm the leadership from now on, for reads and for
     /// the lease.
-    private void startRound(Moment now, Leader leader, Effects out) {
+    void startRound(Moment now, Leader leader, Effects out) {
         startRound(now, leader, leader.followers(), out);
         leader.fullRound(leader.lease().round(), replica.commitIndex());
     }

@@ -117,6 +117,14 @@ final class LeaderProtocol {
         }
     }
 
+    /// See [RaftInput.AnnounceCommit].
+    void announceCommit(Moment now, Effects out) {
+        if (replica.role() instanceof Leader leader
+                && leader.commitIndexSent() < replica.commitIndex()) {
+            heartbeats.startRound(now, leader, out);
+        }
+    }
+
     // ---- answers -------------------------------------------------------------------------------
 
     void accepted(Moment now, Member from, AppendAccepted reply, Effects out) {

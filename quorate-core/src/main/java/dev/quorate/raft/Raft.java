@@ -344,6 +344,7 @@ public final class Raft {
             case RaftInput.Clock clock -> replica.clock(clock);
             case RaftInput.Sleep request -> sleep.ask(now, request, out);
             case RaftInput.Awake() -> {} // see SleepProtocol.before
+            case RaftInput.AnnounceCommit() -> leaderProtocol.announceCommit(now, out);
             case RaftInput.Wakeup() -> wakeup(now, out);
         }
     }

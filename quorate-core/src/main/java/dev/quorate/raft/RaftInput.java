@@ -167,6 +167,10 @@ public sealed interface RaftInput {
     /// Ends the sleep of this replica, if it sleeps.
     record Awake() implements RaftInput {}
 
+    /// Sends the commit index to the followers now, because their clients wait for it; otherwise
+    /// they apply with the next heartbeat. Ignored unless the replica is the leader.
+    record AnnounceCommit() implements RaftInput {}
+
     /// [Raft#nextDeadlineNanos()] may have passed. Harmless if it has not.
     record Wakeup() implements RaftInput {}
 }

@@ -205,6 +205,7 @@ final class SleepProtocol {
     private boolean disturbs(RaftInput input) {
         return switch (input) {
             case RaftInput.Awake _,
+                    RaftInput.AnnounceCommit _,
                     RaftInput.ApplyStopped _,
                     RaftInput.Closed _,
                     RaftInput.Retire _ ->

@@ -170,7 +170,7 @@ class ClaimServerTest {
         run(3);
         assertThat(second).isNotDone();
 
-        one.start(new ClaimRequest.Release(session, 1));
+        var _ = one.start(new ClaimRequest.Release(session, 1));
         one.step();
         two.observe();
 

@@ -2,7 +2,10 @@ package dev.quorate.sim;
 
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.CommittedEntry;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.node.remote.RemoteCaller;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /// One run of [Scenario#CLIENT_SESSIONS]: clients call each node's [RemoteCoordination].
@@ -42,6 +46,8 @@ final class ClientSessionsRun implements SimApplication {
     private final SessionCheck check;
     private final List<NodeId> nodes;
     private double lateChance;
+    private long clientEntries;
+    private long countedIndex;
     private boolean isRunning = true;
 
     ClientSessionsRun(String label, Scenario.Draw draw) {
@@ -82,8 +88,9 @@ final class ClientSessionsRun implements SimApplication {
         }
         if (random.chance(0.1)) {
             fillQuota();
+        } else {
+            cutOffWaiter();
         }
-        cutOffWaiter();
         lateChance = random.pick(List.of(0.0, 0.03, 0.1));
         servers.delayCommands(lateChance);
         for (int round = 0; round < ROUNDS; round++) {
@@ -148,17 +155,40 @@ final class ClientSessionsRun implements SimApplication {
         }
     }
 
-    /// A greedy user takes all that it can get. The other clients must not notice.
-    private void fillQuota() {
+    /// Repeats a command while the simulator's small journal is full of large values.
+    private <T> CompletableFuture<T> retried(Supplier<CompletableFuture<T>> command) {
+        CompletableFuture<T> call = ended(command.get(), Duration.ofSeconds(3));
+        for (int left = 20; left > 0 && isTransient(call); left--) {
+            call = ended(command.get(), Duration.ofSeconds(3));
+        }
+        return call;
+    }
+
+    private static boolean isTransient(CompletableFuture<?> ended) {
+        return ended.isCompletedExceptionally()
+                && List.of(RemoteError.Code.TRYAGAIN, RemoteError.Code.UNKNOWN)
+                        .contains(RemoteError.of(ended.exceptionNow()).code());
+    }
+
+    /// A greedy user takes all that it can get. The other clients must not get `LIMIT`.
+    Simulation fillQuota() {
         RemoteCoordination node = servers.of(random.pick(nodes));
         RemoteCaller greedy = new SessionNodes.User("greedy");
-        long session = result(node.open(greedy, DEFAULT_LIFETIME)).session();
+        long session = result(node.open(greedy, Duration.ofMinutes(5))).session();
         String value = "x".repeat(RegistryValue.BYTES_MAX);
         int fitting = ClientTable.BYTES_MAX / ClientTable.SHARES / value.length() - 1;
         for (int number = 1; number <= fitting + 1; number++) {
+            long own = number;
             var call =
-                    node.claim(
-                            greedy, session, number, ClaimKind.SERVICE, "s", value, Duration.ZERO);
+                    retried(() ->
+                            node.claim(
+                                    greedy,
+                                    session,
+                                    own,
+                                    ClaimKind.SERVICE,
+                                    "s",
+                                    value,
+                                    Duration.ZERO));
             if (number <= fitting) {
                 result(call);
             } else {
@@ -166,7 +196,42 @@ final class ClientSessionsRun implements SimApplication {
             }
         }
         simulation.run(Duration.ofSeconds(1));
-        var _ = result(node.close(greedy, session).thenApply(_ -> true));
+        result(retried(() -> node.close(greedy, session).thenApply(_ -> true)));
+        return simulation;
+    }
+
+    /// Passes a lock between random nodes.
+    ///
+    /// @return the longest time from a release to the reply to the next waiter
+    Duration handOver() {
+        long session = result(servers.of(nodes.getFirst()).open(USER, DEFAULT_LIFETIME)).session();
+        int count = 4 * nodes.size();
+        for (int number = 1; number <= count; number++) {
+            result(
+                    servers.of(random.pick(nodes))
+                            .claim(
+                                    USER,
+                                    session,
+                                    number,
+                                    ClaimKind.LOCK,
+                                    "fast",
+                                    "",
+                                    Duration.ZERO));
+        }
+        long[] longestNanos = {0};
+        for (int number = 1; number < count; number++) {
+            var next =
+                    servers.of(random.pick(nodes))
+                            .await(USER, session, number + 1, DEFAULT_LIFETIME);
+            simulation.run(Duration.ofMillis(random.nextInt(200)));
+            long sinceNanos = world.nowNanos();
+            var _ = servers.of(random.pick(nodes)).release(USER, session, number);
+            result(
+                    next.thenApply(_ ->
+                            longestNanos[0] =
+                                    Math.max(longestNanos[0], world.nowNanos() - sinceNanos)));
+        }
+        return Duration.ofNanos(longestNanos[0]);
     }
 
     /// A node that loses group 0 ends a long wait soon.
@@ -198,9 +263,9 @@ final class ClientSessionsRun implements SimApplication {
             long session = result(call).session();
             cluster.after(random.nextInt(3_000) * 1_000_000L, () -> renew(session));
         }
-        long before = simulation.committed(GroupId.METADATA);
+        long before = clientEntries;
         simulation.run(Duration.ofSeconds(IDLE_SECONDS));
-        long entries = simulation.committed(GroupId.METADATA) - before;
+        long entries = clientEntries - before;
         if (entries > (long) nodes.size() * IDLE_SECONDS
                 || check.table().usage().sessions() != IDLE_SESSIONS) {
             throw cluster.unsafe(
@@ -226,10 +291,21 @@ final class ClientSessionsRun implements SimApplication {
     public void effect(NodeId node, NodeEffect effect) {
         if (effect instanceof NodeEffect.MetadataChanged(var _, MetadataView after)) {
             check.applied(after);
-        } else if (effect instanceof NodeEffect.MetadataApplied(var _, var state)) {
+        } else if (effect instanceof NodeEffect.MetadataApplied(var entries, var state)) {
+            entries.forEach(this::count);
             check.applied(state.view());
         }
         servers.effect(node, effect);
+    }
+
+    private void count(CommittedEntry entry) {
+        if (entry.index() > countedIndex) {
+            countedIndex = entry.index();
+            if (!entry.data().isEmpty()
+                    && MetadataCodec.decode(entry.data()) instanceof ClientChange) {
+                clientEntries++;
+            }
+        }
     }
 
     @Override

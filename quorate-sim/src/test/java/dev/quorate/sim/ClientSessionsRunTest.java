@@ -24,6 +24,17 @@ class ClientSessionsRunTest {
     }
 
     @Test
+    void largeValuesDoNotKeepGroupZeroOverItsShareOfTheJournal() {
+        assertThat(run(3).fillQuota().newestView().registry().clients().claims()).isEmpty();
+    }
+
+    @Test
+    void aHandOverDoesNotWaitForAHeartbeat() {
+        assertThat(run(1).handOver())
+                .isLessThan(SimConfig.ordinary(3, 1).timing().heartbeat().dividedBy(2));
+    }
+
+    @Test
     void aThousandIdleSessionsCostOneEntryPerNodeAndSecond() {
         assertThat(run(1).playIdleSessions().newestView().registry().clients().sessions())
                 .isEmpty();

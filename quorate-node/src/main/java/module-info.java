@@ -52,6 +52,7 @@ module dev.quorate.node {
             dev.quorate.rows,
             quorate.app;
     exports dev.quorate.node.remote to
+            dev.quorate.admin,
             dev.quorate.listener,
             dev.quorate.sim;
     exports dev.quorate.node.transaction to

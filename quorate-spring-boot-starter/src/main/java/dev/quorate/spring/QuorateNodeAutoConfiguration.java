@@ -1,9 +1,29 @@
 package dev.quorate.spring;
 
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.admin.NodeMetrics;
+import dev.quorate.api.StateMachineFactory;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
 import dev.quorate.listener.QuorateListener;
+import dev.quorate.node.Lifecycle;
 import dev.quorate.node.PendingNode;
+import dev.quorate.node.Procedures;
+import dev.quorate.node.Quorate;
 import dev.quorate.node.QuorateBuilder;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.coordination.Coordination;
+import dev.quorate.node.peer.Addresses;
+import dev.quorate.service.Service;
+import dev.quorate.service.Services;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -34,7 +54,11 @@ public class QuorateNodeAutoConfiguration {
         QuorateBuilder builder =
                 Quorate.builder(Path.of(properties.directory()))
                         .settings(properties.settings())
-                        .machines(factory.getIfAvailable(() -> machinesOf(entities.stream().toList(), services.stream().toList())));
+                        .machines(
+                                factory.getIfAvailable(() ->
+                                        machinesOf(
+                                                entities.stream().toList(),
+                                                services.stream().toList())));
         Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
         Optional.ofNullable(properties.secret()).map(Path::of).ifPresent(builder::secret);
         if (!properties.founders().isEmpty()) {
@@ -52,13 +76,16 @@ public class QuorateNodeAutoConfiguration {
         }
     }
 
-    private static StateMachineFactory machinesOf(List<Entity<?>> entities, List<Service<?, ?, ?>> services) {
+    private static StateMachineFactory machinesOf(
+            List<Entity<?>> entities, List<Service<?, ?, ?>> services) {
         if (entities.isEmpty()) {
             return Services.of(services.toArray(new Service<?, ?, ?>[0]));
         }
         if (!services.isEmpty()) {
             throw new IllegalStateException(
-                    "a node hosts entities or services, and there are beans of both: turn " + services + " into entities with ServiceAdapter");
+                    "a node hosts entities or services, and there are beans of both: turn "
+                            + services
+                            + " into entities with ServiceAdapter");
         }
         require("dev.quorate.entities.Entities", "quorate-entities", "the beans " + entities);
         return OnDisk.of(entities);
@@ -66,7 +93,8 @@ public class QuorateNodeAutoConfiguration {
 
     private static void require(String className, String artifact, String user) {
         if (!ClassUtils.isPresent(className, QuorateNodeAutoConfiguration.class.getClassLoader())) {
-            throw new IllegalStateException("add dev.quorate:" + artifact + " to the dependencies, for " + user);
+            throw new IllegalStateException(
+                    "add dev.quorate:" + artifact + " to the dependencies, for " + user);
         }
     }
 
@@ -93,11 +121,16 @@ public class QuorateNodeAutoConfiguration {
             if (!addresses.admin().isEmpty()) {
                 require("dev.quorate.admin.NodeAdmin", "quorate-admin", "the setting admin.listen");
                 InetSocketAddress given = Addresses.parse(addresses.admin());
-                InetSocketAddress address = new InetSocketAddress(given.getHostString(), given.getPort());
-                ports.closers().push(NodeAdmin.start(node, node.config().directory(), address)::close);
+                InetSocketAddress address =
+                        new InetSocketAddress(given.getHostString(), given.getPort());
+                ports.closers()
+                        .push(NodeAdmin.start(node, node.config().directory(), address)::close);
             }
             if (!addresses.redis().isEmpty() || !addresses.redisPlain().isEmpty()) {
-                require("dev.quorate.listener.QuorateListener", "quorate-listener", "the settings redis.*");
+                require(
+                        "dev.quorate.listener.QuorateListener",
+                        "quorate-listener",
+                        "the settings redis.*");
                 ports.closers().push(QuorateListener.start(node)::close);
             }
             return ports;

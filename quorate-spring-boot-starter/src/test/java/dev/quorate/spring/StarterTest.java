@@ -1,17 +1,46 @@
 package dev.quorate.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.NodeMetrics;
+import dev.quorate.client.QuorateClient;
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Write;
+import dev.quorate.node.Lifecycle;
+import dev.quorate.node.Quorate;
 import dev.quorate.transport.ClusterSecret;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.util.concurrent.locks.Lock;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -51,7 +80,8 @@ class StarterTest {
     static class WithEntity {
         @Bean
         Entity<Long> counter() {
-            return Entity.of("counter", 0L).onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()));
+            return Entity.of("counter", 0L)
+                    .onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()));
         }
     }
 
@@ -67,7 +97,8 @@ class StarterTest {
         }
     }
 
-    private static ConfigurableApplicationContext start(Class<?> application, String... properties) {
+    private static ConfigurableApplicationContext start(
+            Class<?> application, String... properties) {
         return new SpringApplicationBuilder(application)
                 .bannerMode(Banner.Mode.OFF)
                 .registerShutdownHook(false)
@@ -76,7 +107,10 @@ class StarterTest {
     }
 
     private static ConfigurableApplicationContext newClient() {
-        return start(Application.class, "quorate.client.addresses[0]=" + listeners.getFirst(), "quorate.client.deadline=2m");
+        return start(
+                Application.class,
+                "quorate.client.addresses[0]=" + listeners.getFirst(),
+                "quorate.client.deadline=2m");
     }
 
     private static String freeAddress() {
@@ -140,12 +174,16 @@ class StarterTest {
     @Test
     void anEntityBeanServesNodesAndClientsWhichReportHealthAndMetrics() {
         ConfigurableApplicationContext node = NODES.getLast();
-        assertThat(client.getBean(QuorateClient.class).entity("counter", "a").ask(new Add(2))).isEqualTo(2);
+        assertThat(client.getBean(QuorateClient.class).entity("counter", "a").ask(new Add(2)))
+                .isEqualTo(2);
         Entity<?> counter = node.getBean(Entity.class);
         assertThat(node.getBean(Quorate.class).entity(counter, "a").ask(new Add(3))).isEqualTo(5);
 
         for (ConfigurableApplicationContext one : List.of(client, node)) {
-            await().atMost(LIMIT).until(() -> one.getBean(HealthIndicator.class).health().getStatus(), Status.UP::equals);
+            await().atMost(LIMIT)
+                    .until(
+                            () -> one.getBean(HealthIndicator.class).health().getStatus(),
+                            Status.UP::equals);
         }
         assertThat(meter(client, "quorate.client.calls")).isPositive();
         assertThat(node.getBean(MeterBinder.class)).isInstanceOf(NodeMetrics.class);
@@ -155,7 +193,8 @@ class StarterTest {
     void aClientWithoutAClusterStartsAndIsDownAndAMisspeltPropertyIsNamed() {
         String address = "quorate.client.addresses=" + freeAddress();
         try (ConfigurableApplicationContext alone = start(Application.class, address)) {
-            assertThat(alone.getBean(HealthIndicator.class).health().getStatus()).isEqualTo(Status.DOWN);
+            assertThat(alone.getBean(HealthIndicator.class).health().getStatus())
+                    .isEqualTo(Status.DOWN);
         }
         assertThatThrownBy(() -> start(Application.class, address, "quorate.client.pasword=x"))
                 .hasStackTraceContaining("quorate.client.pasword");
@@ -181,16 +220,23 @@ class StarterTest {
 
     @Test
     void aShedLockOutlivesItsClientAndEndsAtItsTime() {
-        LockConfiguration hour = new LockConfiguration(Instant.now(), "long", Duration.ofHours(1), Duration.ZERO);
+        LockConfiguration hour =
+                new LockConfiguration(Instant.now(), "long", Duration.ofHours(1), Duration.ZERO);
         LockProvider other = client.getBean(LockProvider.class);
         try (ConfigurableApplicationContext gone = newClient()) {
             assertThat(gone.getBean(LockProvider.class).lock(hour)).isPresent();
         }
         assertThat(other.lock(hour)).isEmpty();
 
-        LockConfiguration second = new LockConfiguration(Instant.now(), "short", Duration.ofHours(1), Duration.ZERO);
-        SimpleLock shortened = other.lock(second).orElseThrow().extend(Duration.ofMillis(100), Duration.ZERO).orElseThrow();
-        await().atMost(LIMIT).until(() -> NODES.getFirst().getBean(LockProvider.class).lock(second).isPresent());
+        LockConfiguration second =
+                new LockConfiguration(Instant.now(), "short", Duration.ofHours(1), Duration.ZERO);
+        SimpleLock shortened =
+                other.lock(second)
+                        .orElseThrow()
+                        .extend(Duration.ofMillis(100), Duration.ZERO)
+                        .orElseThrow();
+        await().atMost(LIMIT)
+                .until(() -> NODES.getFirst().getBean(LockProvider.class).lock(second).isPresent());
         assertThat(shortened.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
     }
 
@@ -203,24 +249,38 @@ class StarterTest {
             QuorateLockRegistry registry = own.getBean(QuorateLockRegistry.class);
             lock = registry.obtain("file");
             assertThat(lock.tryLock()).isTrue();
-            token = registry.<Long, RuntimeException>executeLocked("file", () -> registry.token("file"));
+            token =
+                    registry.<Long, RuntimeException>executeLocked(
+                            "file", () -> registry.token("file"));
             assertThat(other.obtain("file").tryLock()).isFalse();
             assertThat(CompletableFuture.supplyAsync(lock::tryLock).join()).isFalse();
         }
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
         QuorateLockRegistry next = client.getBean(QuorateLockRegistry.class);
-        assertThat(next.<Long, RuntimeException>executeLocked("file", () -> next.token("file"))).isGreaterThan(token);
+        assertThat(next.<Long, RuntimeException>executeLocked("file", () -> next.token("file")))
+                .isGreaterThan(token);
     }
 
     @Test
     void springIntegrationElectsOneLeaderAfterTheOther() {
-        LockRegistryLeaderInitiator first = new LockRegistryLeaderInitiator(client.getBean(LockRegistry.class));
-        LockRegistryLeaderInitiator second = new LockRegistryLeaderInitiator(NODES.getFirst().getBean(LockRegistry.class));
+        LockRegistryLeaderInitiator first =
+                new LockRegistryLeaderInitiator(client.getBean(LockRegistry.class));
+        LockRegistryLeaderInitiator second =
+                new LockRegistryLeaderInitiator(NODES.getFirst().getBean(LockRegistry.class));
         try {
             first.start();
             await().atMost(LIMIT).until(first.getContext()::isLeader);
             second.start();
-            await().atMost(LIMIT).until(() -> NODES.getFirst().getBean(Quorate.class).metadata().view().registry().valuesOf("lock", "leader").size() == 1);
+            await().atMost(LIMIT)
+                    .until(() ->
+                            NODES.getFirst()
+                                            .getBean(Quorate.class)
+                                            .metadata()
+                                            .view()
+                                            .registry()
+                                            .valuesOf("lock", "leader")
+                                            .size()
+                                    == 1);
             assertThat(second.getContext().isLeader()).isFalse();
             first.stop();
             await().atMost(LIMIT).until(second.getContext()::isLeader);

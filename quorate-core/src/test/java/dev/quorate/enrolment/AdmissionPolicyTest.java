@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// The decisions that the scenario `one-configuration` does not reach or check.
+/// The decisions that the scenario `one-configuration` rarely reaches, or does not check.
 class AdmissionPolicyTest {
     private static final Bytes AUTHORITY = TestMetadata.FIRST_CA.sha256();
     private static final List<String> FOUNDERS = List.of("host1:1", "host2:1", "host3:1");
@@ -72,6 +72,35 @@ class AdmissionPolicyTest {
         formation.replied(2, "host1:1", denied);
         formation.replied(2, "host2:1", denied);
         assertThat(formation.step(2 * laterNanos)).isInstanceOf(Formation.Abort.class);
+    }
+
+    @Test
+    void theFirstFounderFoundsOnlyAfterTwoRoundsWithTheSameKeys() {
+        Formation first = new Formation(inquiry(1, "host1:1", Map.of()), 0);
+        first.keySaved();
+        for (int round = 1; round <= 3; round++) {
+            assertThat(first.step(0)).isEqualTo(new Formation.Inquire(round, FOUNDERS));
+            for (int founder = 1; founder <= 3; founder++) {
+                String name = FOUNDERS.get(founder - 1);
+                int key = founder == 3 && round > 1 ? 9 : founder;
+                first.replied(round, name, new InquiryReply.Empty(inquiry(key, name, Map.of())));
+            }
+        }
+
+        assertThat(first.step(0)).isInstanceOf(Formation.FoundCluster.class);
+    }
+
+    @Test
+    void anAdmissionIsDroppedAfterTheNodeHasRepliedEmpty() {
+        Formation second = new Formation(inquiry(2, "host2:1", Map.of()), 0);
+        second.keySaved();
+        var _ = second.step(0);
+
+        assertThat(second.reply(inquiry(1, "host1:1", Map.of())))
+                .isInstanceOf(InquiryReply.Empty.class);
+        second.replied(1, "host3:1", new InquiryReply.Admitted(new ClusterId(1, 2), Bytes.EMPTY));
+
+        assertThat(second.step(0)).isInstanceOf(Formation.Sleep.class);
     }
 
     private static Inquiry inquiry(int key, String name, Map<String, String> labels) {

@@ -8,7 +8,6 @@ import dev.quorate.coordination.Coordinator;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.identity.GroupZero;
-import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.types.Moment;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -104,7 +103,8 @@ public final class CoordinatorLoop {
 
     /// Begins a call that creates no holding, without blocking the caller.
     public CompletableFuture<CallResult> submit(CoordinationCall call, Duration limit) {
-        return CompletableFuture.supplyAsync(() -> start(call, limit).await(), Callbacks.VIRTUAL);
+        return CompletableFuture.supplyAsync(
+                () -> start(call, limit).await(), Thread::startVirtualThread);
     }
 
     void cancel(long id) {

@@ -104,6 +104,19 @@ class AdminInterfaceTest {
     }
 
     @Test
+    void locksAreListedByName() throws Exception {
+        try (var lock = node.coordination().lock("a&b c");
+                var _ = node.coordination().announce("worker", "h:80")) {
+            assertThat(run("locks")).contains("Claims: 2", "announced", "h:80");
+            assertThat(run("locks", "a&b c"))
+                    .contains("Claims: 1")
+                    .containsPattern("a&b c +holds +" + lock.token() + " +n1 ");
+            assertThat(run("locks", "--json")).contains("\"remaining_millis\"", "\"timed_locks\"");
+        }
+        assertThat(metric(admin, "quorate_client_sessions")).isZero();
+    }
+
+    @Test
     void anUpgradeIsFinalizedOnRequest() throws Exception {
         await().atMost(Duration.ofMinutes(1))
                 .until(() ->

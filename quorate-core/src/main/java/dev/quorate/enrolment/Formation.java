@@ -72,7 +72,7 @@ public final class Formation {
                     new MetadataEntry.SetClusterSetting(
                             ClusterSettings.REPLICATION_FACTOR,
                             Integer.toString(REPLICATION_FACTOR)));
-            return new MetadataEntry.Batch(entries);
+            return Founding.withFirstVersion(new MetadataEntry.Batch(entries), nodes());
         }
     }
 

@@ -57,6 +57,7 @@ final class ClientPorts {
 
     /// Serves the clients of a process that has registered.
     void listen(StoreProcess process, StateMachineFactory machines) {
+        program.cluster.useClusterTime(process.id, process.node);
         process.node.startRemote(machines, procedures);
         ListenerOptions options = RespChannel.options(ListenerRole.PLAIN);
         ClientRegistry clients = new ClientRegistry(process.node, options);

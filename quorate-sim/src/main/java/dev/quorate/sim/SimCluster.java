@@ -5,6 +5,7 @@ import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.SteppedNode;
 import dev.quorate.sim.workload.SimWorkload;
 import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.MachineKind;
@@ -132,6 +133,12 @@ public final class SimCluster {
     /// The clocks of a node.
     public Moment now(NodeId node) {
         return simulation().node(node).now();
+    }
+
+    /// Lets the client side of a node use its core's estimates of the cluster's time.
+    public void useClusterTime(NodeId id, SteppedNode node) {
+        node.useClusterTime(
+                simulation().node(id)::clusterMicros, simulation().node(id)::latestMicros);
     }
 
     /// Gives an input to a node's core. Ids of requests must be positive.

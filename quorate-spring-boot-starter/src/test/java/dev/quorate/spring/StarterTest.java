@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -157,7 +158,7 @@ class StarterTest {
 
     @AfterAll
     static void stop() {
-        client.close();
+        Optional.ofNullable(client).ifPresent(ConfigurableApplicationContext::close);
         List<Quorate> nodes = NODES.stream().map(node -> node.getBean(Quorate.class)).toList();
         NODES.parallelStream().forEach(ConfigurableApplicationContext::close);
         assertThat(nodes).allMatch(node -> node.lifecycle() instanceof Lifecycle.Stopped);

@@ -30,6 +30,7 @@ class JavaExcerptsTest {
                 List.of(
                         "README.md",
                         "docs/embedding.md",
+                        "docs/client.md",
                         "docs/transactions.md",
                         "docs/queries.md")) {
             String text = Files.readString(ProjectFiles.ROOT.resolve(page));

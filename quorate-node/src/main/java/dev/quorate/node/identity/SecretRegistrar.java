@@ -115,8 +115,9 @@ final class SecretRegistrar implements SecretExchange.Host, AutoCloseable {
                 case AdmissionPolicy.ConfirmView _ -> {
                     view = groupZero.confirmed(CONFIRMATION);
                     if (view == null) {
+                        String lost = groupZero.lostQuorum();
                         return new InquiryReply.NotYet(
-                                ("group 0 does not answer " + groupZero.lostQuorum()).strip());
+                                lost.isEmpty() ? "group 0 does not answer" : lost);
                     }
                     synchronized (policy) {
                         verdict = policy.decide(view, inquiry);

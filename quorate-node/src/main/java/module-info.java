@@ -25,6 +25,9 @@ module dev.quorate.node {
     exports dev.quorate.node.identity;
     exports dev.quorate.entity.wire to
             dev.quorate.entities;
+    exports dev.quorate.node.address to
+            dev.quorate.admin,
+            quorate.app;
     exports dev.quorate.node.backup to
             dev.quorate.admin,
             dev.quorate.entities;
@@ -42,9 +45,6 @@ module dev.quorate.node {
             dev.quorate.listener,
             dev.quorate.rows,
             dev.quorate.sim;
-    exports dev.quorate.node.peer to
-            dev.quorate.admin,
-            quorate.app;
     exports dev.quorate.node.query to
             dev.quorate.sim;
     exports dev.quorate.node.recovery to
@@ -52,7 +52,7 @@ module dev.quorate.node {
             dev.quorate.rows,
             quorate.app;
     exports dev.quorate.node.remote to
-            dev.quorate.admin,
+            dev.quorate.kv,
             dev.quorate.listener,
             dev.quorate.sim;
     exports dev.quorate.node.transaction to

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -37,6 +38,10 @@ class ArchitectureTest {
     private static final List<String> MODULES =
             List.of("storage", "transport", "node", "admin", "listener", "kv", "entities", "app");
 
+    private static final Pattern CLOCK =
+            Pattern.compile(
+                    "java\\.(lang\\.System\\.(nanoTime|currentTimeMillis)|time\\.\\w+\\.now)");
+
     /// Packages of the values that the API passes: metadata, and results of replica checks.
     private static final Set<String> VALUE_PACKAGES =
             Set.of("dev.quorate.metadata", "dev.quorate.check");
@@ -61,6 +66,7 @@ class ArchitectureTest {
     /// In members that only Quorate's own packages call, and that are `@hidden` in Javadoc.
     private static final Set<String> HIDDEN_SIGNATURES =
             Set.of(
+                    "Cluster names node.call.RemoteParts",
                     "Entities names entities.machine.HostedEntities",
                     "Entities names node.call.EntityHost",
                     "Entities names node.call.EntityHost$Unopened",
@@ -71,6 +77,7 @@ class ArchitectureTest {
                     "KvStateMachines names kv.machine.RowProgram",
                     "KvStateMachines names kv.machine.RowStorage",
                     "Quorate names node.EntityClient",
+                    "Quorate names node.call.RemoteParts",
                     "Catalog names node.coordination.Appliers",
                     "ClusterMetadata names node.coordination.Appliers",
                     "NodeAdmin names admin.ClientListener",
@@ -206,6 +213,61 @@ class ArchitectureTest {
     }
 
     @Test
+    void theClientUsesOnlyMessagesAndLocks() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.quorate.client..")
+                .should()
+                .dependOnClassesThat(
+                        JavaClass.Predicates.resideInAPackage("dev.quorate..")
+                                .and(
+                                        JavaClass.Predicates.resideOutsideOfPackages(
+                                                "dev.quorate.client..",
+                                                "dev.quorate.message",
+                                                "dev.quorate.lock")))
+                .check(ALL);
+    }
+
+    @Test
+    void theCoreOfTheClientUsesNoThreadsClocksOrSockets() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("dev.quorate.client.core..", "dev.quorate.client.resp..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "java.util.concurrent..",
+                        "java.net..",
+                        "javax.net..",
+                        "java.nio.channels..")
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "java\\.(lang\\.Thread.*|util\\.(Timer|Date)|time\\.(Clock|InstantSource))")
+                .orShould()
+                .accessTargetWhere(
+                        DescribedPredicate.describe(
+                                "a clock is read",
+                                access ->
+                                        CLOCK.matcher(access.getTarget().getFullName())
+                                                .lookingAt()))
+                .check(ALL);
+    }
+
+    @Test
+    void nothingInTheNodeUsesTheCallsOfClients() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("dev.quorate.node..", "dev.quorate.entity..")
+                .and()
+                .resideOutsideOfPackage("dev.quorate.node.remote..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.quorate.node.remote..")
+                .check(ALL);
+    }
+
+    @Test
     void storageAndTransportAreIndependent() {
         noClasses()
                 .that()
@@ -287,6 +349,7 @@ class ArchitectureTest {
     @Test
     void exactlyThePackagesOfTheApiAreExportedAndDocumented() throws IOException {
         Set<String> expected = new TreeSet<>(VALUE_PACKAGES);
+        expected.add("dev.quorate.spring"); // the starter is not on this class path
         ApiSurface.declared(ALL).forEach(type -> expected.add(type.getPackageName()));
         RELEASED_IN_SIGNATURES.forEach(
                 name -> expected.add(ALL.get("dev.quorate." + name).getPackageName()));
@@ -298,7 +361,8 @@ class ArchitectureTest {
                 .map(directory -> directory.replace('/', '.'))
                 .hasSameElementsAs(expected);
         // these jars have no descriptor
-        expected.removeIf(name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app)\\b.*"));
+        expected.removeIf(
+                name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app|spring)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
     }
 
@@ -344,6 +408,7 @@ class ArchitectureTest {
         for (String module :
                 List.of(
                         "messages",
+                        "client",
                         "core",
                         "storage",
                         "transport",

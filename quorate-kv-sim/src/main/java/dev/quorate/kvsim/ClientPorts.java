@@ -60,7 +60,6 @@ final class ClientPorts {
         program.cluster.useClusterTime(process.id, process.node);
         process.node.startRemote(machines, procedures);
         ListenerOptions options = RespChannel.options(ListenerRole.PLAIN);
-        ClientRegistry clients = new ClientRegistry(process.node, options);
         // a node with services has no store
         listening.put(
                 process.id,
@@ -70,12 +69,12 @@ final class ClientPorts {
                                 ? ClientInitializer.withoutStore(
                                         process.node,
                                         options,
-                                        clients,
+                                        new ClientRegistry(process.node, options),
                                         options.listeners().getFirst())
                                 : process.listen(ListenerRole.PLAIN)));
     }
 
-    /// @return null if the node does not listen
+    /// A new connection; null if the node does not listen.
     @Nullable SimSocket connect(String address, Consumer<byte[]> received, Runnable reset) {
         if (listening.isEmpty()) {
             return null;

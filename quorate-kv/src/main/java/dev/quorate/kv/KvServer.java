@@ -9,6 +9,7 @@ import dev.quorate.listener.client.SlowLog;
 import dev.quorate.listener.server.ListenerServer;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
+import dev.quorate.node.remote.RemoteCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,15 @@ public final class KvServer implements AutoCloseable {
     ///
     /// @throws IOException if an address cannot be bound
     public static KvServer start(Cluster cluster, ListenerOptions requested) throws IOException {
+        return start(cluster, requested, RemoteCalls.of(cluster));
+    }
+
+    /// The same with the given calls for the commands `Q.*`.
+    public static KvServer start(
+            Cluster cluster, ListenerOptions requested, @Nullable RemoteCalls remote)
+            throws IOException {
         ListenerOptions options = ListenerServer.withinDescriptors(requested);
-        StoreClients clients = new StoreClients(cluster, options);
+        StoreClients clients = new StoreClients(cluster, options, remote);
         // the dispatcher's callbacks never block
         Cluster direct = cluster.completingOn(Runnable::run);
         return new KvServer(

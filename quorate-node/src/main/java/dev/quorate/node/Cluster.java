@@ -1,6 +1,6 @@
 package dev.quorate.node;
 
-import dev.quorate.node.remote.RemoteCalls;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -50,10 +50,10 @@ public interface Cluster {
         return null;
     }
 
-    /// The calls of clients that are not nodes; null if this is no node.
+    /// What a listener needs for the calls of clients; null if this is no node.
     ///
     /// @hidden
-    default @Nullable RemoteCalls remote() {
+    default @Nullable RemoteParts remoteParts() {
         return null;
     }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.Module;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
-import dev.quorate.node.remote.Procedure;
+import dev.quorate.node.call.Procedure;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

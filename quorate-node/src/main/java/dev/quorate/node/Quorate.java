@@ -6,6 +6,8 @@ import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.Procedure;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
@@ -28,9 +30,6 @@ import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
-import dev.quorate.node.remote.RemoteCalls;
-import dev.quorate.node.remote.RemoteData;
-import dev.quorate.node.remote.ServedCoordination;
 import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.node.runtime.Callbacks;
 import dev.quorate.node.runtime.RequestGateway;
@@ -58,7 +57,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +88,8 @@ public final class Quorate implements Cluster, AutoCloseable {
     private final ClusterMetadata metadata;
     private final HealthMonitor health;
     private final EntityClient entities;
-    private final RemoteCalls remote;
+    private final RemoteParts remote;
+    private volatile Map<String, Procedure> procedures = Map.of();
 
     private Quorate(QuorateConfig config, NodeParts parts, StateMachineFactory factory) {
         this.config = config;
@@ -114,19 +113,18 @@ public final class Quorate implements Cluster, AutoCloseable {
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session());
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
-        LongSupplier logMicros = parts.groupZero()::nowMicros;
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
         remote =
-                new RemoteCalls(
-                        new RemoteData(
-                                this, client, entities.session, budget, logMicros, () -> this),
-                        new ServedCoordination(
-                                parts.groupZero(),
-                                parts.boot().node(),
-                                gateway.scheduler(),
-                                Callbacks.VIRTUAL,
-                                parts.groupZero().coordinator(parts.boot())::submit),
-                        logMicros);
+                new RemoteParts(
+                        this,
+                        client,
+                        entities.session::attempt,
+                        budget,
+                        parts.groupZero(),
+                        Callbacks.VIRTUAL,
+                        parts.groupZero().coordinator(parts.boot())::submit,
+                        () -> procedures,
+                        () -> this);
         metadata = new ClusterMetadata(parts.appliers(), queries);
         health =
                 new HealthMonitor(
@@ -325,7 +323,7 @@ public final class Quorate implements Cluster, AutoCloseable {
             }
 
             @Override
-            public RemoteCalls remote() {
+            public RemoteParts remoteParts() {
                 return remote;
             }
 
@@ -345,14 +343,14 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// Offers transactions and queries to clients, in place of earlier ones. Call it before the
     /// listener for clients starts.
     public void register(Procedures procedures) {
-        remote.data().register(procedures.byName());
+        this.procedures = procedures.byName();
     }
 
-    /// The calls of clients, for their listener.
+    /// What a listener needs for the calls of clients.
     ///
     /// @hidden
     @Override
-    public RemoteCalls remote() {
+    public RemoteParts remoteParts() {
         return remote;
     }
 

@@ -115,9 +115,7 @@ public final class Session {
 
     /// Sends one attempt of a client that has chosen the key. A rejection concerns only this
     /// attempt: the client combines the outcomes of all (rule C2).
-    ///
-    /// @hidden
-    public CompletableFuture<Outcome> attempt(
+    CompletableFuture<Outcome> attempt(
             SessionKey key, VShardId vshard, Bytes command, Duration limit) {
         return send(key, vshard, command, limit);
     }

@@ -9,7 +9,9 @@ import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.SteppedSequences;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.memory.BudgetGate;
@@ -17,11 +19,6 @@ import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.QueryPorts;
-import dev.quorate.node.remote.RemoteCalls;
-import dev.quorate.node.remote.RemoteCoordination;
-import dev.quorate.node.remote.RemoteData;
-import dev.quorate.node.remote.ServedCoordination;
-import dev.quorate.node.remote.SteppedSequences;
 import dev.quorate.node.runtime.ClientRequest;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
@@ -62,7 +59,7 @@ public final class SteppedNode implements Cluster {
     private @Nullable Queries queries;
     private @Nullable ServiceBudget budget;
     private @Nullable EntityHost entities;
-    private @Nullable RemoteCalls remote;
+    private @Nullable RemoteParts remote;
     private long bootEpoch;
     private LongSupplier correctionMicros = () -> 0;
     private LongSupplier latestCorrectionMicros = () -> 0;
@@ -205,34 +202,28 @@ public final class SteppedNode implements Cluster {
                 this, clientOf(host), new Session(shards, scheduler, scheduler::randomId));
     }
 
-    /// Starts the calls of clients, once, after [#startServices].
+    /// Creates the [#remoteParts], once, after [#startServices] and before a listener.
     ///
     /// @param procedures only transactions, because queries need a [Quorate]
     public void startRemote(StateMachineFactory machines, Procedures procedures) {
-        RemoteData data =
-                new RemoteData(
+        remote =
+                new RemoteParts(
                         this,
                         clientOf(machines),
-                        new Session(shards, scheduler, scheduler::randomId),
+                        new Session(shards, scheduler, scheduler::randomId)::attempt,
                         budget == null ? null : new BudgetGate(budget, shards, scheduler),
-                        zero::nowMicros,
+                        zero,
+                        turn -> scheduler.after(0, turn),
+                        new SteppedSequences(zero, new NodeBoot(self, bootEpoch), scheduler),
+                        procedures::byName,
                         () -> {
                             throw new IllegalStateException(
                                     "a stepped node runs no procedure that is a query");
                         });
-        data.register(procedures.byName());
-        RemoteCoordination coordination =
-                new ServedCoordination(
-                        zero,
-                        self,
-                        scheduler,
-                        turn -> scheduler.after(0, turn),
-                        new SteppedSequences(zero, new NodeBoot(self, bootEpoch), scheduler));
-        remote = new RemoteCalls(data, coordination, zero::nowMicros);
     }
 
     @Override
-    public @Nullable RemoteCalls remote() {
+    public @Nullable RemoteParts remoteParts() {
         return remote;
     }
 

@@ -13,6 +13,7 @@ import dev.quorate.node.coordination.Candidate;
 import dev.quorate.node.coordination.Coordination;
 import dev.quorate.node.coordination.Leader;
 import dev.quorate.node.remote.RemoteCaller;
+import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteCoordination.ClaimKind;
 import dev.quorate.node.remote.RemoteError;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SharedLocksTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final RemoteCaller SHOP = new Caller("shop");
+    private static final Map<Quorate, RemoteCalls> CALLS = new ConcurrentHashMap<>();
 
     @TempDir static Path directory;
     private static Trio trio;
@@ -60,7 +63,7 @@ class SharedLocksTest {
     }
 
     private static RemoteCoordination served(int node) {
-        return trio.node(node).remote().coordination();
+        return CALLS.computeIfAbsent(trio.node(node), RemoteCalls::of).coordination();
     }
 
     /// Retries as a client does: a busy machine may exceed the time for one attempt.

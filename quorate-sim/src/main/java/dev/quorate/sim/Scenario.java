@@ -1,6 +1,5 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.formation.FormationRun;
 import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.FaultEvent;
 import dev.quorate.sim.world.MachineKind;

@@ -1,8 +1,8 @@
 package dev.quorate.admin.doctor;
 
 import dev.quorate.admin.doctor.Examination.PortResult;
+import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.peer.Addresses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -6,6 +6,7 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.WholeState;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class LocksService implements HttpService {
                                 HttpResponseStatus.OK,
                                 list(
                                         node.metadata().view(),
-                                        node.remote().logMicros().getAsLong(),
+                                        WholeState.of(node).nowMicros(),
                                         request.parameter("name").orElse(""))));
     }
 

@@ -4,6 +4,8 @@ import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.listener.client.ClientRegistry;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.node.Cluster;
+import dev.quorate.node.remote.RemoteCalls;
+import org.jspecify.annotations.Nullable;
 
 /// What the listeners of a store share besides: subscriptions and scripts. Thread-safe.
 public final class StoreClients extends ClientRegistry {
@@ -14,7 +16,12 @@ public final class StoreClients extends ClientRegistry {
 
     /// Creates the registry of a server without clients.
     public StoreClients(Cluster cluster, ListenerOptions options) {
-        super(cluster, options);
+        this(cluster, options, RemoteCalls.of(cluster));
+    }
+
+    /// The same with the given calls for the commands `Q.*`.
+    public StoreClients(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
+        super(cluster, options, remote);
         this.pubSub = new PubSub(cluster);
         this.eventSetting = new EventSetting(cluster, options.settings(), pubSub);
         this.nodeScripts = new NodeScripts(cluster, scripts);

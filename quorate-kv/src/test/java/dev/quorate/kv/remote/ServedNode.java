@@ -144,8 +144,24 @@ final class ServedNode implements AfterEachCallback {
         return client;
     }
 
-    /// The node with another version, and other calls for locks.
-    static Cluster changed(Quorate node, int version, @Nullable RemoteCoordination coordination) {
+    /// A server of the node with another version, and other calls for locks.
+    KvServer listen(
+            Quorate node,
+            int version,
+            @Nullable RemoteCoordination coordination,
+            ListenerOptions options)
+            throws IOException {
+        RemoteCalls own = RemoteCalls.of(node);
+        KvServer server =
+                KvServer.start(
+                        withVersion(node, version),
+                        options,
+                        new RemoteCalls(own.data(), coordination, own.logMicros()));
+        open.push(server);
+        return server;
+    }
+
+    private static Cluster withVersion(Quorate node, int version) {
         return new Cluster() {
             @Override
             public ClusterView view() {
@@ -160,12 +176,6 @@ final class ServedNode implements AfterEachCallback {
             @Override
             public int version() {
                 return version;
-            }
-
-            @Override
-            public RemoteCalls remote() {
-                return new RemoteCalls(
-                        node.remote().data(), coordination, node.remote().logMicros());
             }
         };
     }

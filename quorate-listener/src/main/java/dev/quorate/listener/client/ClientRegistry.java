@@ -2,6 +2,7 @@ package dev.quorate.listener.client;
 
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.node.Cluster;
+import dev.quorate.node.remote.RemoteCalls;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// What the listeners of a server share: ids, counters and memory of their clients. Thread-safe.
 public class ClientRegistry {
@@ -22,6 +24,7 @@ public class ClientRegistry {
     private final CommandStats commandStats = new CommandStats();
     private final SlowLog slowLog;
     private final Users users;
+    private final @Nullable RemoteCalls remote;
     private final SettingBroadcast broadcast;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<ClientSession, Channel> connected =
@@ -31,8 +34,14 @@ public class ClientRegistry {
     private volatile Duration idle;
 
     /// Creates the registry of a server without clients.
-    @SuppressWarnings("this-escape") // the callbacks use only this class, and find no clients yet
     public ClientRegistry(Cluster cluster, ListenerOptions options) {
+        this(cluster, options, RemoteCalls.of(cluster));
+    }
+
+    /// The same with the given calls for the commands `Q.*`.
+    @SuppressWarnings("this-escape") // the callbacks use only this class, and find no clients yet
+    public ClientRegistry(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
+        this.remote = remote;
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());
         this.retryMemory = new ClientMemory(options.clientBytesMax() / 4);
@@ -52,6 +61,11 @@ public class ClientRegistry {
                             cluster.scheduler().join(users.confirm());
                             disconnectUsers();
                         });
+    }
+
+    /// What executes the commands `Q.*` of all ports; null if the server does not run in a node.
+    public @Nullable RemoteCalls remote() {
+        return remote;
     }
 
     /// Counters since the start.

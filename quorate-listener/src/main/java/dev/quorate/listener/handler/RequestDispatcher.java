@@ -76,7 +76,9 @@ public class RequestDispatcher {
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
         this.aclCommands = new AclCommands(clients, table, cluster::version);
         this.serverInfo = new ServerInfo(clients, listener, System.nanoTime());
-        this.remote = new RemoteCommands(cluster, clients.users(), role, this::topology);
+        this.remote =
+                new RemoteCommands(
+                        cluster, clients.remote(), clients.users(), role, this::topology);
         this.topology = topologyOf(cluster.view(), Map.of());
     }
 

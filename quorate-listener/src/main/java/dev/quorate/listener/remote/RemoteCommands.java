@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Defines and plans the commands `Q.*` of one listener. Thread-safe.
 public final class RemoteCommands {
@@ -71,6 +72,7 @@ public final class RemoteCommands {
                             .runs(RemoteCommands::refuseTag));
 
     private final Cluster cluster;
+    private final @Nullable RemoteCalls calls;
     private final Users users;
     private final ListenerRole role;
     private final Supplier<Topology> topology;
@@ -83,9 +85,16 @@ public final class RemoteCommands {
     }
 
     /// Creates the commands of a listener with this role.
+    ///
+    /// @param calls null if it does not run in a node
     public RemoteCommands(
-            Cluster cluster, Users users, ListenerRole role, Supplier<Topology> topology) {
+            Cluster cluster,
+            @Nullable RemoteCalls calls,
+            Users users,
+            ListenerRole role,
+            Supplier<Topology> topology) {
         this.cluster = cluster;
+        this.calls = calls;
         this.users = users;
         this.role = role;
         this.topology = topology;
@@ -124,7 +133,6 @@ public final class RemoteCommands {
     }
 
     private RemoteCalls calls() {
-        RemoteCalls calls = cluster.remote();
         if (calls == null) {
             throw new RemoteError(
                     RemoteError.Code.TRYAGAIN,

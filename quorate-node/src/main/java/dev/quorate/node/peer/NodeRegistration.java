@@ -5,6 +5,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
+import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.ClusterCatalog;

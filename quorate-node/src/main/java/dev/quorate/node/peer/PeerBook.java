@@ -3,6 +3,7 @@ package dev.quorate.node.peer;
 import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.address.Addresses;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;

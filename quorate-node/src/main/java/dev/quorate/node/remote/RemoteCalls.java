@@ -1,6 +1,9 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.node.Cluster;
+import dev.quorate.node.call.RemoteParts;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A node's calls for clients. They check no rights, except through a [RemoteCaller]. No method
 /// blocks or throws: futures fail with a [RemoteError], and may complete on any thread. Cancelling
@@ -8,4 +11,17 @@ import java.util.function.LongSupplier;
 ///
 /// @param logMicros the node's estimate of log time
 public record RemoteCalls(
-        RemoteData data, RemoteCoordination coordination, LongSupplier logMicros) {}
+        RemoteData data, RemoteCoordination coordination, LongSupplier logMicros) {
+    /// Creates the calls of a node; all ports of a listener share them.
+    ///
+    /// @return null if the cluster is no node
+    public static @Nullable RemoteCalls of(Cluster cluster) {
+        RemoteParts parts = cluster.remoteParts();
+        return parts == null
+                ? null
+                : new RemoteCalls(
+                        new RemoteData(parts),
+                        new ServedCoordination(parts),
+                        parts.zero()::nowMicros);
+    }
+}

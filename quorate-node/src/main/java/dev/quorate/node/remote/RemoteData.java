@@ -6,12 +6,12 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
-import dev.quorate.node.Quorate;
 import dev.quorate.node.Session;
 import dev.quorate.node.Watch;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.PositionedRead;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.memory.BudgetGate;
@@ -41,7 +41,7 @@ public final class RemoteData {
 
     private final Cluster cluster;
     private final ClientNode node;
-    private final Session session;
+    private final RemoteParts.Attempts attempts;
     private final @Nullable BudgetGate budget;
     private final LongSupplier logMicros;
     private final RemoteTransactions transactions;
@@ -50,28 +50,13 @@ public final class RemoteData {
     /// The changes of a key up to a position.
     public record Changes(Watch.Position position, List<RemoteEvent> events) {}
 
-    /// Creates the calls of a node.
-    ///
-    /// @param budget null on a node that keeps none
-    /// @param owner what a registered query gets
-    public RemoteData(
-            Cluster cluster,
-            ClientNode node,
-            Session session,
-            @Nullable BudgetGate budget,
-            LongSupplier logMicros,
-            Supplier<Quorate> owner) {
-        this.cluster = cluster;
-        this.node = node;
-        this.session = session;
-        this.budget = budget;
-        this.logMicros = logMicros;
-        transactions = new RemoteTransactions(node, owner);
-    }
-
-    /// Replaces the procedures.
-    public void register(Map<String, Procedure> procedures) {
-        transactions.register(procedures);
+    RemoteData(RemoteParts parts) {
+        cluster = parts.cluster();
+        node = parts.node();
+        attempts = parts.attempts();
+        budget = parts.budget();
+        logMicros = parts.zero()::nowMicros;
+        transactions = new RemoteTransactions(node, parts.procedures(), parts.owner());
     }
 
     /// `Q.WRITE`.
@@ -91,7 +76,7 @@ public final class RemoteData {
                             message,
                             idempotencyKey,
                             limit,
-                            (entry, left) -> session.attempt(key, vshard, entry, left));
+                            (entry, left) -> attempts.send(key, vshard, entry, left));
         });
     }
 

@@ -12,6 +12,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.Procedure;
 import dev.quorate.node.call.TransactionCalls;
 import dev.quorate.service.Codec;
 import dev.quorate.service.ServiceAnswer;
@@ -51,16 +52,14 @@ final class RemoteTransactions {
     private final ClientNode node;
     private final TransactionCalls calls;
     private final Supplier<Quorate> owner;
-    private volatile Map<String, Procedure> procedures = Map.of();
+    private final Supplier<Map<String, Procedure>> procedures;
 
-    RemoteTransactions(ClientNode node, Supplier<Quorate> owner) {
+    RemoteTransactions(
+            ClientNode node, Supplier<Map<String, Procedure>> procedures, Supplier<Quorate> owner) {
+        this.procedures = procedures;
         this.node = node;
         this.owner = owner;
         calls = new TransactionCalls(node);
-    }
-
-    void register(Map<String, Procedure> all) {
-        procedures = all;
     }
 
     CompletableFuture<List<Bytes>> batch(
@@ -77,12 +76,13 @@ final class RemoteTransactions {
     }
 
     CompletableFuture<Bytes> call(String name, Bytes json, WriteId id, Duration limit) {
-        Procedure procedure = procedures.get(name);
+        Map<String, Procedure> registered = procedures.get();
+        Procedure procedure = registered.get(name);
         if (procedure == null) {
             throw new EntityException(
                     EntityException.Kind.UNKNOWN_MESSAGE,
                     "this node has no procedure \"%s\", only %s: add it with Quorate.register"
-                            .formatted(PrintableText.line(name), procedures.keySet()));
+                            .formatted(PrintableText.line(name), registered.keySet()));
         }
         Object message =
                 Objects.requireNonNull(RemoteMessage.decode(procedure.messages(), name, json));

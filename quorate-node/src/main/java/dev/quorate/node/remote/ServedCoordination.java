@@ -14,56 +14,43 @@ import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.call.MachineDriver;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The shell of a node's [ClaimServer]: turns commands into requests, and replies into results and
 /// errors. Thread-safe.
-public final class ServedCoordination implements RemoteCoordination {
+final class ServedCoordination implements RemoteCoordination {
     /// The numbers of one `Q.NEXT`; far below what a recovery skips.
     private static final long COUNT_MAX = 1_000_000;
 
     private static final Duration READ = Duration.ofSeconds(1);
 
     private final MetadataPort zero;
-    private final Numbers numbers;
+    private final RemoteParts.Numbers numbers;
     private final MachineDriver<ClaimServer> driver;
 
-    /// The node's sequences.
-    public interface Numbers {
-        /// Begins a call of the node's [Coordinator], without blocking.
-        CompletableFuture<CallResult> take(CoordinationCall.Take take, Duration limit);
-    }
-
-    /// Creates the calls of a node.
-    ///
-    /// @param executor runs the server's steps, never in the calling thread's stack
-    public ServedCoordination(
-            MetadataPort zero,
-            NodeId self,
-            Scheduler scheduler,
-            Executor executor,
-            Numbers numbers) {
-        this.zero = zero;
-        this.numbers = numbers;
+    ServedCoordination(RemoteParts parts) {
+        zero = parts.zero();
+        numbers = parts.numbers();
+        Scheduler scheduler = parts.node().scheduler();
         driver =
                 new MachineDriver<>(
                         zero,
                         scheduler,
-                        executor,
+                        parts.executor(),
                         own ->
                                 new ClaimServer(
-                                        self,
+                                        parts.node().id(),
                                         own.now(),
                                         scheduler::randomId,
                                         effect -> own.send((CoordinationEffect.Propose) effect),

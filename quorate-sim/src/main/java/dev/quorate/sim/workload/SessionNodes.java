@@ -5,6 +5,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.node.remote.RemoteCaller;
+import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.sim.SimCluster;
@@ -30,7 +31,7 @@ public final class SessionNodes {
     private static final long SILENCE_NANOS = 4_000_000_000L;
     private static final Duration LATE_MAX = Duration.ofSeconds(12);
 
-    private record Running(SimScheduler scheduler, SteppedNode node) {}
+    private record Running(SimScheduler scheduler, SteppedNode node, RemoteCalls calls) {}
 
     /// A user who may write every key.
     public record User(String user) implements RemoteCaller {
@@ -71,8 +72,9 @@ public final class SessionNodes {
                         List.of());
         node.useClusterTime(process::clusterMicros, process::latestMicros);
         node.startRemote(BankModel.SERVICES, Procedures.of());
+        RemoteCalls calls = Objects.requireNonNull(RemoteCalls.of(node));
         node.accept(new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
-        processes.put(process.id(), new Running(scheduler, node));
+        processes.put(process.id(), new Running(scheduler, node, calls));
     }
 
     public void effect(NodeId id, NodeEffect effect) {
@@ -88,8 +90,7 @@ public final class SessionNodes {
 
     /// The calls of a running node.
     public RemoteCoordination of(NodeId id) {
-        return Objects.requireNonNull(Objects.requireNonNull(processes.get(id)).node.remote())
-                .coordination();
+        return Objects.requireNonNull(processes.get(id)).calls.coordination();
     }
 
     /// Sends a command to any node. The receivers get the reply of each copy that is answered.

@@ -1,4 +1,4 @@
-package dev.quorate.node.remote;
+package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.coordination.CoordinationEffect;
@@ -22,7 +22,7 @@ import java.util.function.Function;
 /// machine with them in their order. No method blocks. Thread-safe.
 ///
 /// @param <M> the machine
-final class MachineDriver<M extends CoordinationMachine> {
+public final class MachineDriver<M extends CoordinationMachine> {
     private static final int TURN_INPUTS_MAX = 1_024;
 
     private final MetadataPort zero;
@@ -37,8 +37,10 @@ final class MachineDriver<M extends CoordinationMachine> {
     private boolean hasTimer;
     private long timerNanos;
 
+    /// Creates the driver and its machine.
+    ///
     /// @param executor runs turns later, never in the calling thread's stack
-    MachineDriver(
+    public MachineDriver(
             MetadataPort zero,
             Scheduler scheduler,
             Executor executor,
@@ -50,24 +52,26 @@ final class MachineDriver<M extends CoordinationMachine> {
         zero.onUpdate(this::viewChanged);
     }
 
-    Moment now() {
+    /// The node's clocks.
+    public Moment now() {
         return new Moment(scheduler.nanos(), scheduler.wallMicros());
     }
 
-    void post(Consumer<M> input) {
+    /// Queues an input for the next turn.
+    public void post(Consumer<M> input) {
         inputs.add(input);
         plan();
     }
 
     /// Proposes an entry for the machine.
-    void send(CoordinationEffect.Propose propose) {
+    public void send(CoordinationEffect.Propose propose) {
         deliver(
                 zero.submit(propose.entry(), propose.limit()),
                 (to, outcome) -> to.replied(propose.attempt(), outcome));
     }
 
     /// Passes the outcome of a request to the machine.
-    void deliver(CompletableFuture<Outcome> request, BiConsumer<M, Outcome> receiver) {
+    public void deliver(CompletableFuture<Outcome> request, BiConsumer<M, Outcome> receiver) {
         var _ =
                 request.exceptionally(
                                 failure -> new Outcome.Unknown("group 0 did not reply: " + failure))

@@ -1,4 +1,4 @@
-package dev.quorate.node.remote;
+package dev.quorate.node.call;
 
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityLimits;

@@ -1,4 +1,4 @@
-package dev.quorate.node.peer;
+package dev.quorate.node.address;
 
 import dev.quorate.transport.HostNames;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ public final class Addresses {
     }
 
     /// Parses an address that comes from another node or from a file: null if it is invalid.
-    static @Nullable InetSocketAddress parseOrNull(String text) {
+    public static @Nullable InetSocketAddress parseOrNull(String text) {
         try {
             return parse(text);
         } catch (IllegalArgumentException _) {

@@ -1,4 +1,4 @@
-package dev.quorate.node.remote;
+package dev.quorate.node.call;
 
 import dev.quorate.coordination.CallResult;
 import dev.quorate.coordination.CoordinationCall;
@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The sequences of a node that has no thread for its [Coordinator], as in a simulator.
-public final class SteppedSequences implements ServedCoordination.Numbers {
+public final class SteppedSequences implements RemoteParts.Numbers {
     private final MachineDriver<Coordinator> driver;
     private final Map<Long, CompletableFuture<CallResult>> results = new HashMap<>();
     private long lastId;

@@ -1,4 +1,4 @@
-package dev.quorate.sim.formation;
+package dev.quorate.sim;
 
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataEntry;

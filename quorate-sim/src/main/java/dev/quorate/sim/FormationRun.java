@@ -1,4 +1,4 @@
-package dev.quorate.sim.formation;
+package dev.quorate.sim;
 
 import dev.quorate.enrolment.AdmissionPolicy;
 import dev.quorate.enrolment.Formation;
@@ -9,8 +9,7 @@ import dev.quorate.metadata.Majorities;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
-import dev.quorate.sim.Prng;
-import dev.quorate.sim.formation.FormingMachine.Seat;
+import dev.quorate.sim.FormingMachine.Seat;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// The founders never hold memberships of two clusters; no identity is used by two disks; no member
 /// is replaced while it answers, or at the cost of a majority; observers never vote. After the
 /// faults there is one whole cluster, unless lost volumes have made that impossible.
-public final class FormationRun {
+final class FormationRun {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
     private static final long CALM_NANOS_MAX = 60 * SECOND;
@@ -64,7 +63,7 @@ public final class FormationRun {
 
     private record Hearing(int listener, ClusterMember speaker) {}
 
-    public FormationRun(World world, Prng random) {
+    FormationRun(World world, Prng random) {
         this.world = world;
         this.random = random;
         slowShare = random.pick(List.of(0.0, 0.1, 0.3));
@@ -98,7 +97,7 @@ public final class FormationRun {
     }
 
     /// Plays the faults, and then waits for one whole cluster.
-    public void play() {
+    void play() {
         for (FormingMachine machine : machines) {
             machine.isResolvable = random.chance(0.8);
             after(random.nextLong(4 * SECOND), () -> machine.isResolvable = true);

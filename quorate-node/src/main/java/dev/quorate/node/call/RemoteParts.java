@@ -1,0 +1,49 @@
+package dev.quorate.node.call;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.coordination.CallResult;
+import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.Session;
+import dev.quorate.node.memory.BudgetGate;
+import dev.quorate.node.runtime.MetadataPort;
+import dev.quorate.session.SessionKey;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a node from which a listener builds the calls of clients.
+///
+/// @param budget null on a node that keeps none
+/// @param executor runs tasks later, never in the calling thread's stack
+/// @param procedures those that are registered now, by name
+/// @param owner what a registered query gets
+public record RemoteParts(
+        Cluster cluster,
+        ClientNode node,
+        Attempts attempts,
+        @Nullable BudgetGate budget,
+        MetadataPort zero,
+        Executor executor,
+        Numbers numbers,
+        Supplier<Map<String, Procedure>> procedures,
+        Supplier<Quorate> owner) {
+    /// The writes of the node's [Session].
+    public interface Attempts {
+        /// Sends one attempt of a client that has chosen the key.
+        CompletableFuture<Outcome> send(
+                SessionKey key, VShardId vshard, Bytes command, Duration limit);
+    }
+
+    /// The node's sequences.
+    public interface Numbers {
+        /// Begins a call of the node's [dev.quorate.coordination.Coordinator], without blocking.
+        CompletableFuture<CallResult> take(CoordinationCall.Take take, Duration limit);
+    }
+}

@@ -100,7 +100,7 @@ class ArchitectureTest {
             List.of(
                     new Cycle(
                             "node",
-                            "call coordination formation health liveness memory peer query runtime"
+                            "call coordination health liveness memory peer query runtime"
                                     + " supervision transaction",
                             "Quorate assembles the parts, which use released types beside it, such"
                                     + " as Scheduler and the exceptions"),
@@ -110,7 +110,7 @@ class ArchitectureTest {
                             "the released Links and NodeIdentity create their implementations"),
                     new Cycle(
                             "sim",
-                            "cluster formation invariant operator workload world",
+                            "cluster invariant operator workload world",
                             "the released test kit runs the parts, which use the Prng and Violation"
                                     + " that its signatures name"),
                     new Cycle(

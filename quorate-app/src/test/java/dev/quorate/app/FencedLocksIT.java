@@ -9,6 +9,8 @@ import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,6 +197,35 @@ class FencedLocksIT {
             // a process that has ended has no command, even before its new parent collects it
             await().atMost(LIMIT).until(() -> child.info().command().isEmpty());
         }
+    }
+
+    @Test
+    void aPasswordFileMayBeSavedByAnyEditorAndAWrongOneIsNamed() throws Exception {
+        try (Jedis redis = new Jedis(HostAndPort.from(plain()))) {
+            redis.aclSetUser("cron", "on", ">sésame", "+@quorate", "~lock:cron");
+        }
+        String server = "redis://cron@" + plain();
+        for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(directory.resolve("password"), "\uFEFFsésame\r\n", charset);
+            output(lock("cron", server, "--password-file", "password", "--", "true"), 0);
+        }
+        assertThat(
+                        output(
+                                        lock(
+                                                "other",
+                                                server,
+                                                "--password-file",
+                                                "password",
+                                                "--",
+                                                "true"),
+                                        1)
+                                .toString())
+                .contains("NOPERM", "lock:other");
+        Files.writeString(directory.resolve("password"), "wrong");
+        assertThat(
+                        output(lock("cron", server, "--password-file", "password", "--", "true"), 1)
+                                .toString())
+                .contains("password of the user cron is wrong");
     }
 
     @Test

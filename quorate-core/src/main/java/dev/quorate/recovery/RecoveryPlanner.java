@@ -93,7 +93,7 @@ final class RecoveryPlanner {
                 // without a replay, the locks of open transactions would not be repaired (rule K8)
                 throw RecoveryRefused.needsMachines(
                         "the logs have messages of entities or services whose handlers this program"
-                            + " lacks");
+                                + " lacks");
             }
             long lostIndexes = Math.max(0, data.lastEpoch() - view.index());
             RecoveryPlan plan =

@@ -79,7 +79,7 @@ public final class LockBench implements Callable<Integer> {
             throw new ParameterException(
                     line,
                     "--seconds and --rounds are at least 1, and --peers has etcd, zookeeper or"
-                        + " none");
+                            + " none");
         }
         List<LockService> services = new ArrayList<>();
         Runtime.getRuntime()

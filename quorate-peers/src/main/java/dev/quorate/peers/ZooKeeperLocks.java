@@ -41,7 +41,8 @@ final class ZooKeeperLocks implements LockService {
             Path home = Files.createDirectories(setup.member(member));
             Files.writeString(home.resolve("myid"), Integer.toString(member + 1));
             List<String> lines = new ArrayList<>(common);
-            lines.addAll(List.of("dataDir=.", "clientPort=" + ports.get(member)));
+            lines.add("dataDir=" + home.toAbsolutePath());
+            lines.add("clientPort=" + ports.get(member));
             processes.add(
                     new ProcessBuilder(
                                     Path.of(System.getProperty("java.home"), "bin", "java")

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /// The code of `docs/client.md`.
+@SuppressWarnings("FutureReturnValueIgnored") // clients may use Java 17, which has no `var _`
 final class ClientExamples {
     private ClientExamples() {}
 
@@ -56,7 +57,7 @@ final class ClientExamples {
 
     static void report(Locks locks, LongConsumer job, Runnable cancel) throws InterruptedException {
         try (FencedLock lock = locks.lock("report")) {
-            var _ = lock.lost().thenRun(cancel);
+            lock.lost().thenRun(cancel); // also runs at the end of this block
             job.accept(lock.token());
         }
     }

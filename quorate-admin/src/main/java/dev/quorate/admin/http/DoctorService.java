@@ -128,7 +128,7 @@ public final class DoctorService implements HttpService, EventRecorder.LinkDiagn
         // a peer that has started meanwhile answers the second probe
         return tcp.isEmpty() || examiner.probes().reach(link.address()).answers()
                 ? null
-                : "UDP from %s to %s at %s is blocked (%s), although TCP to %s works, unless that process hangs. Allow UDP in the firewalls, or set links.transport = \"tcp\" on all nodes."
+                : "UDP from %s to %s at %s is blocked (%s), although TCP to %s works, unless that process hangs or waits to join. Allow UDP in the firewalls, or set links.transport = \"tcp\" on all nodes."
                         .formatted(
                                 node.view().self(),
                                 link.peer(),

@@ -6,6 +6,7 @@ import dev.quorate.app.redisdata.RedisEndpoint;
 import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
+import dev.quorate.node.config.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,10 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// `quorate lock`: runs a command under a fenced lock.
 @Command(
@@ -60,6 +63,7 @@ public final class LockCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
+            converter = WaitOrZero.class,
             description =
                     "How long to wait for other holders, such as 0s or 5m; default: no limit.")
     private Duration limit = ChronoUnit.FOREVER.getDuration();
@@ -94,6 +98,20 @@ public final class LockCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    /// Other options take only positive times.
+    static final class WaitOrZero implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            try {
+                return text.strip().matches("(?i)0+\\s*(ms|s|m|h|d)?")
+                        ? Duration.ZERO
+                        : Settings.parseDuration(text);
+            } catch (IllegalArgumentException invalid) {
+                throw new TypeConversionException(invalid.getMessage());
+            }
+        }
+    }
+
     @Override
     @SuppressWarnings("try") // the shutdown hook closes the client, too
     public Integer call() throws IOException, InterruptedException {
@@ -117,8 +135,18 @@ public final class LockCommand implements Callable<Integer> {
                     ? code
                     : report(LOST, "the lock " + name + " was lost, so the command was stopped");
         } catch (CallRejectedException | IllegalArgumentException refused) {
-            throw new CommandFailure("The lock was not taken: " + refused.getMessage(), refused);
+            String cause = String.valueOf(refused.getMessage());
+            throw new CommandFailure("The lock was not taken: " + cause + remedy(cause), refused);
         }
+    }
+
+    private static String remedy(String cause) {
+        if (cause.startsWith("NOAUTH") || cause.startsWith("WRONGPASS")) {
+            return "\nName the user as --server redis://USER@HOST:PORT, and give --password-file.";
+        }
+        return cause.contains("certificate")
+                ? "\nGive the CA of the nodes' certificates with --ca."
+                : "";
     }
 
     private int report(int code, String sentence) {

@@ -49,7 +49,9 @@ final class LockedProcess {
             process = builder.start();
             return process;
         } catch (IOException failure) {
-            throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
+            throw new CommandFailure(
+                    failure.getMessage() + "\nFor a line of the shell, write: -- sh -c 'LINE'",
+                    failure);
         }
     }
 

@@ -139,7 +139,8 @@ public record ClusterLocator(List<Node> nodes) {
                             + directory
                             + ": it contains neither dev.json nor "
                             + QuorateConfig.FILE
-                            + ".");
+                            + ". For a node that gets its settings otherwise, give --admin, and its"
+                            + " admin.token in QUORATE_ADMIN_TOKEN.");
         }
         return new ClusterLocator(List.of(alone));
     }

@@ -2,6 +2,7 @@ package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.UserText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -68,7 +70,7 @@ public record RedisEndpoint(
         Bytes password = decode(url.group("secret"));
         if (secrets.password() != null) {
             user = url.group("user") == null ? password : user;
-            password = withoutLineEnd(read(secrets.password()));
+            password = withoutLineEnd(asUtf8(read(secrets.password())));
         }
         boolean isTls = url.group("tls") != null;
         if (!isTls
@@ -101,6 +103,20 @@ public record RedisEndpoint(
             throw new CommandFailure(file + " is a directory: give a file.");
         }
         return Files.readAllBytes(file);
+    }
+
+    /// Decodes a file with a byte-order mark as a node does. Other passwords may be any bytes.
+    private static byte[] asUtf8(byte[] file) {
+        if (!HexFormat.of()
+                .formatHex(file, 0, Math.min(3, file.length))
+                .matches("efbbbf|(fffe|feff).*")) {
+            return file;
+        }
+        try {
+            return UserText.decode(file).getBytes(StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            return file;
+        }
     }
 
     private static Bytes withoutLineEnd(byte[] line) {

@@ -198,7 +198,16 @@ final class NodeConnections {
     private void untagged(NodeConnection connection, RespValue reply) {
         if (reply instanceof RespValue.Failure failure) {
             boolean isOld = failure.message().startsWith("unknown command");
-            String cause = isOld ? "it has no commands for clients: upgrade it" : failure.message();
+            String cause =
+                    switch (isOld ? "" : failure.code()) {
+                        case "" -> "it has no commands for clients: upgrade it";
+                        case "NOAUTH" -> "it needs a login: give the client a user and a password";
+                        case "WRONGPASS" ->
+                                "the password of the user "
+                                        + settings.login().stream().findFirst().orElse("default")
+                                        + " is wrong, or that user is missing or off";
+                        default -> failure.message();
+                    };
             drop(
                     connection,
                     failure.code(),

@@ -56,7 +56,8 @@ public final class RetriedCall {
         this.listener = listener;
         this.avoided = avoided;
         untilNanos = core.timers.nanos() + limitNanos;
-        deadline = core.timers.after(limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
+        deadline =
+                core.timers.after(limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
         pause = core.timers.after(0, resume);
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,16 @@ final class SocketConnection {
     }
 
     private void fail(Exception failure) {
-        ended.accept(failure.toString(), failure.getCause() instanceof CertificateException);
+        Throwable cause = failure.getCause();
+        if (cause instanceof CertificateException) {
+            ended.accept("its certificate is not accepted: " + cause.getMessage(), true);
+        } else {
+            ended.accept(
+                    failure
+                            + (failure instanceof SSLException
+                                    ? "; check that this port has TLS"
+                                    : ""),
+                    false);
+        }
     }
 }

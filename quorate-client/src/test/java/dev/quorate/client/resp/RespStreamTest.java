@@ -13,8 +13,23 @@ import org.junit.jupiter.api.Test;
 
 class RespStreamTest {
     private static final byte[] REPLIES =
-            ("%1\r\n+proto\r\n:3\r\n>3\r\n$7\r\nq.reply\r\n:7\r\n*3\r\n$4\r\nä\r\n\r\n*0\r\n_\r\n"
-                            + "-REFUSED NoCredit {\"missing\": 1}\r\n$-1\r\n")
+            String.join(
+                            "\r\n",
+                            "%1",
+                            "+proto",
+                            ":3",
+                            ">3",
+                            "$7",
+                            "q.reply",
+                            ":7",
+                            "*3",
+                            "$4",
+                            "ä\r\n",
+                            "*0",
+                            "_",
+                            "-REFUSED NoCredit {\"missing\": 1}",
+                            "$-1",
+                            "")
                     .getBytes(UTF_8);
 
     private static List<RespValue> read(byte[] bytes, int pieceBytes) {

@@ -1,7 +1,5 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.listener.resp.Glob;
-import dev.quorate.listener.resp.Reply;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;

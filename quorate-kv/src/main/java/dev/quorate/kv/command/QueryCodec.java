@@ -11,7 +11,6 @@ import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
 import dev.quorate.kv.transfer.RowQuery;
-import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;

@@ -69,7 +69,7 @@ public final class ListenerSettings {
         if (files.certificate().isEmpty() && !files.clientAuthority().isEmpty()) {
             throw new ConfigRefused(
                     "redis.tls-client-ca protects nothing without redis.tls-cert: clients would"
-                        + " connect without TLS. Set both, or neither.");
+                            + " connect without TLS. Set both, or neither.");
         }
     }
 

@@ -5,7 +5,6 @@ import dev.quorate.coordination.CallResult;
 import dev.quorate.coordination.CoordinationCall;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.Session;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.session.SessionKey;

@@ -47,6 +47,7 @@ public final class PeerBook implements Pins {
     private final GroupZero groupZero;
     private final LaneQueue<MetadataView> news = new LaneQueue<>();
     private final SupervisedThread thread;
+    private MetadataView queued = MetadataView.EMPTY;
     private ClusterCatalog catalog;
     private @Nullable Links links;
     private List<KnownPeer> replayedPeers = List.of();
@@ -82,9 +83,21 @@ public final class PeerBook implements Pins {
         thread.start();
     }
 
-    /// Queues a new view of group 0; does not block.
-    public void update(MetadataView view) {
-        news.put(view);
+    /// Queues a new view of group 0; does not block. Called by one thread.
+    public void update(MetadataView next) {
+        // each queued view makes the links verify certificates, which a lock must not cost
+        if (concernsPeers(queued, next)) {
+            queued = next;
+            news.put(next);
+        }
+    }
+
+    private static boolean concernsPeers(MetadataView before, MetadataView after) {
+        return before.founded() != after.founded()
+                || before.version() != after.version()
+                || !before.topology().equals(after.topology())
+                || !before.identities().equals(after.identities())
+                || !before.trust().equals(after.trust());
     }
 
     /// Stores the address that a peer announced for itself, for use until group 0 has one at least

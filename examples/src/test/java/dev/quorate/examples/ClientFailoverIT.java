@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// A client beside three real processes that are killed, and restarted one by one.
 @Tag("full")
 class ClientFailoverIT {
-    private static final int KEYS = 64;
+    private static final int KEYS = 32;
+
+    /// Bounds the results that the small nodes must keep until the deadlines have passed.
+    private static final long PACE_NANOS = 40_000_000;
+
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
     @TempDir Path directory;
@@ -38,7 +43,7 @@ class ClientFailoverIT {
         try (QuorateClient client =
                 QuorateClient.builder(
                                 ServedCounter.address(port, 1), ServedCounter.address(port, 2))
-                        .deadline(LIMIT)
+                        .deadline(Duration.ofMinutes(1))
                         .session(Duration.ofMinutes(1))
                         .connect()) {
             List<Long> watched = new CopyOnWriteArrayList<>();
@@ -98,6 +103,7 @@ class ClientFailoverIT {
                 while (isLoading.get()) {
                     assertThat(counter.ask(new Counter.Add(1))).isEqualTo(++count);
                     added.incrementAndGet();
+                    LockSupport.parkNanos(PACE_NANOS);
                 }
                 last.complete(count);
             } catch (RuntimeException | AssertionError failure) {

@@ -108,7 +108,7 @@ final class ClientLists {
         Prng random = program.random;
         List<String> keys = new ArrayList<>(KEYS);
         Collections.shuffle(keys, random);
-        long number = writes.size() + 1;
+        long number = writes.size() + 1L;
         long last = random.chance(0.1) ? -number : number;
         String first = keys.get(0);
         String second = keys.get(1);

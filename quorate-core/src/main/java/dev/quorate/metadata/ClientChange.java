@@ -8,7 +8,7 @@ import java.util.List;
 /// copies are harmless. A rejection has the form of a [ClaimRefusal].
 ///
 /// @hidden
-public sealed interface ClientChange extends MetadataEntry {
+public sealed interface ClientChange extends RegistryChange {
     /// Opens a session, unless one with this nonce exists.
     ///
     /// @param nonce a random number by which the proposer finds the session

@@ -139,7 +139,6 @@ public final class MetadataCache {
                     CatalogEntry.Checkpoint _,
                     CatalogEntry.Unchanged _,
                     RegistryChange _,
-                    ClientChange _,
                     DescriptorChange _,
                     MigrationChange.Checkpoint _,
                     VShardMove _,

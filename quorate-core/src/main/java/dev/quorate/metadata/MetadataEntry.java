@@ -27,7 +27,6 @@ public sealed interface MetadataEntry
                 MetadataEntry.SurrogateAlloc,
                 CaTrustChange,
                 CatalogEntry,
-                ClientChange,
                 Decision,
                 DescriptorChange,
                 GroupMerge,

@@ -3,8 +3,13 @@ package dev.quorate.metadata;
 import dev.quorate.types.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// A change of the registry of group 0.
-public sealed interface RegistryChange extends MetadataEntry {
+/// A change of the registry of group 0, or of the sessions and claims of clients.
+public sealed interface RegistryChange extends MetadataEntry
+        permits RegistryChange.Put,
+                RegistryChange.Remove,
+                RegistryChange.KeepSession,
+                RegistryChange.EndSession,
+                ClientChange {
     /// Value of `expected` for a change that does not depend on the present value.
     long ANY = -1;
 

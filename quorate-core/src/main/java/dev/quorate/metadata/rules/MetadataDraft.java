@@ -9,7 +9,6 @@ import dev.quorate.metadata.CaTrust;
 import dev.quorate.metadata.CaTrustChange;
 import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.CatalogHistory;
-import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.ClusterTopology;
 import dev.quorate.metadata.CommittedEntry;
@@ -197,7 +196,6 @@ public final class MetadataDraft {
             case CatalogEntry.Checkpoint checkpoint -> checkpoint(checkpoint);
             case CatalogEntry.Unchanged condition -> unchanged(condition.after());
             case RegistryChange change -> RegistryRules.apply(this, change);
-            case ClientChange change -> ClientRules.apply(this, change);
             case DescriptorChange change -> DescriptorRules.apply(this, change);
             case MigrationChange change -> MigrationRules.apply(this, change);
             case VShardMove change -> VShardMoveRules.apply(this, change);

@@ -6,6 +6,7 @@ import static dev.quorate.metadata.MetadataOutcome.Code.LIMIT_REACHED;
 import static dev.quorate.metadata.MetadataOutcome.Code.STALE;
 import static dev.quorate.metadata.MetadataOutcome.Code.UNKNOWN_NODE;
 
+import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
@@ -50,6 +51,7 @@ public final class RegistryRules {
             case RegistryChange.Remove remove -> remove(draft, remove);
             case RegistryChange.KeepSession keep -> keep(draft, keep);
             case RegistryChange.EndSession end -> end(draft, end);
+            case ClientChange client -> ClientRules.apply(draft, client);
         };
     }
 

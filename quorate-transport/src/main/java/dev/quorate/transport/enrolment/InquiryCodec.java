@@ -17,7 +17,7 @@ import java.util.List;
 
 /// Encoding of inquiries and their replies, described in `docs/formats/wire.md`. For any input, the
 /// decoders return a message or throw an [IOException].
-final class InquiryCodec {
+public final class InquiryCodec {
     private static final byte EMPTY = 1;
     private static final byte ADMITTED = 2;
     private static final byte KEY_SPENT = 3;
@@ -26,11 +26,13 @@ final class InquiryCodec {
 
     private InquiryCodec() {}
 
-    static byte[] encode(Inquiry inquiry) {
+    /// Encodes an inquiry.
+    public static byte[] encode(Inquiry inquiry) {
         return EnrolmentCodec.bytes(out -> inquiry(inquiry, out));
     }
 
-    static byte[] encode(InquiryReply reply) {
+    /// Encodes a reply.
+    public static byte[] encode(InquiryReply reply) {
         return EnrolmentCodec.bytes(out -> {
             switch (reply) {
                 case InquiryReply.Empty(Inquiry founder) -> {
@@ -49,11 +51,13 @@ final class InquiryCodec {
         });
     }
 
-    static Inquiry decodeInquiry(byte[] message) throws IOException {
+    /// Decodes an inquiry, and checks the signature of its certificate request.
+    public static Inquiry decodeInquiry(byte[] message) throws IOException {
         return EnrolmentCodec.read(message, InquiryCodec::inquiry);
     }
 
-    static InquiryReply decodeReply(byte[] message) throws IOException {
+    /// Decodes a reply; [AdmissionGrant] decodes its grant.
+    public static InquiryReply decodeReply(byte[] message) throws IOException {
         return EnrolmentCodec.read(
                 message,
                 in ->

@@ -1,6 +1,7 @@
 package dev.quorate.transport.bulk;
 
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.enrolment.InquiryReply;
 import dev.quorate.fuzz.FuzzTarget;
 import dev.quorate.transport.BulkFailure;
 import dev.quorate.transport.CertificateRequest;
@@ -11,7 +12,10 @@ import dev.quorate.transport.JoinToken;
 import dev.quorate.transport.NodeIdentity;
 import dev.quorate.transport.NodeName;
 import dev.quorate.transport.TestCluster;
+import dev.quorate.transport.enrolment.AdmissionGrant;
 import dev.quorate.transport.enrolment.EnrolmentCodec;
+import dev.quorate.transport.enrolment.InquiryCodec;
+import dev.quorate.transport.enrolment.SampleInquiries;
 import dev.quorate.transport.failure.MessageText;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.FrameSplitter;
@@ -312,6 +316,32 @@ public enum TransportFuzzTarget implements FuzzTarget {
                                     new NodeId(2), leaf.chain(), leaf.roots(), List.of(peer))),
                     EnrolmentCodec.encode(new EnrolmentReply.Issuer(ca)),
                     EnrolmentCodec.encode(new EnrolmentReply.Refusal(Retry.LATER, "not yet")));
+        }
+    },
+
+    /// The reply of a founder, which may contain an inquiry or a grant: [InquiryCodec].
+    INQUIRY_REPLY(1024) {
+        @Override
+        public String run(byte[] input) throws Exception {
+            InquiryReply reply = InquiryCodec.decodeReply(input);
+            if (reply instanceof InquiryReply.Admitted admitted) {
+                var _ = AdmissionGrant.of(admitted);
+            }
+            FuzzTarget.require(
+                    InquiryCodec.encode(reply).length <= input.length + 64,
+                    "the encoding is larger than the input");
+            return reply.getClass().getSimpleName();
+        }
+
+        @Override
+        public List<byte[]> seeds() {
+            CertificateRequest request = CertificateRequest.of(NodeIdentity.newKeyPair());
+            return List.of(
+                    InquiryCodec.encode(
+                            new InquiryReply.Empty(SampleInquiries.inquiry(request, CLUSTER))),
+                    InquiryCodec.encode(SampleInquiries.admitted(CLUSTER)),
+                    InquiryCodec.encode(new InquiryReply.KeySpent()),
+                    InquiryCodec.encode(new InquiryReply.NotYet("no leader")));
         }
     };
 

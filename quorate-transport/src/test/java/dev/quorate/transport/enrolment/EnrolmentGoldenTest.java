@@ -3,6 +3,8 @@ package dev.quorate.transport.enrolment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.enrolment.Inquiry;
+import dev.quorate.enrolment.InquiryReply;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.EnrolmentReply;
@@ -85,6 +87,42 @@ class EnrolmentGoldenTest {
     }
 
     @Test
+    void encodingOfInquiriesIsStable() throws IOException {
+        Inquiry sample =
+                SampleInquiries.inquiry(CertificateRequest.of(NodeIdentity.newKeyPair()), CLUSTER);
+        byte[] golden = golden("inquiry", InquiryCodec.encode(sample));
+
+        Inquiry read = InquiryCodec.decodeInquiry(golden);
+
+        CertificateRequest request = CertificateRequest.parse(read.request());
+        assertThat(read).isEqualTo(SampleInquiries.inquiry(request, CLUSTER));
+        assertThat(InquiryCodec.encode(read)).isEqualTo(golden);
+        InquiryReply empty = new InquiryReply.Empty(read);
+        assertThat(reply("inquiry-empty", empty)).isEqualTo(empty);
+    }
+
+    @Test
+    void encodingOfRepliesToInquiriesIsStable() throws IOException {
+        AdmissionGrant grant =
+                AdmissionGrant.of(
+                        (InquiryReply.Admitted)
+                                reply("inquiry-admitted", SampleInquiries.admitted(CLUSTER)));
+        assertThat(NodeName.of(grant.issued().chain().getFirst()))
+                .isEqualTo(new NodeName(CLUSTER, new NodeId(2)));
+        assertThat(grant.authority()).isNotNull();
+        assertThat(grant.ticket()).isEqualTo(SampleInquiries.TICKET);
+
+        for (var sample :
+                Map.<String, InquiryReply>of(
+                                "inquiry-key-spent", new InquiryReply.KeySpent(),
+                                "inquiry-not-yet", new InquiryReply.NotYet("no leader"),
+                                "inquiry-denied", new InquiryReply.Denied("another cluster"))
+                        .entrySet()) {
+            assertThat(reply(sample.getKey(), sample.getValue())).isEqualTo(sample.getValue());
+        }
+    }
+
+    @Test
     void encodingOfJoinTokensIsStable() {
         JoinToken token =
                 new JoinToken(
@@ -119,6 +157,13 @@ class EnrolmentGoldenTest {
         assertThat(read).isInstanceOf(sample.getClass());
         assertThat(EnrolmentCodec.encode(read)).isEqualTo(golden);
         return (T) read;
+    }
+
+    private static InquiryReply reply(String name, InquiryReply sample) throws IOException {
+        byte[] golden = golden(name, InquiryCodec.encode(sample));
+        InquiryReply read = InquiryCodec.decodeReply(golden);
+        assertThat(InquiryCodec.encode(read)).isEqualTo(golden);
+        return read;
     }
 
     private static byte[] golden(String name, byte[] encoded) throws IOException {

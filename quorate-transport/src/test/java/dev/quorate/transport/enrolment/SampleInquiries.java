@@ -1,0 +1,48 @@
+package dev.quorate.transport.enrolment;
+
+import dev.quorate.enrolment.Claim;
+import dev.quorate.enrolment.Inquiry;
+import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.metadata.WireRange;
+import dev.quorate.transport.CertificateRequest;
+import dev.quorate.transport.ClusterCa;
+import dev.quorate.transport.EnrolmentReply;
+import dev.quorate.transport.NodeIdentity;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Messages of founding, for the golden files and the fuzzer.
+public final class SampleInquiries {
+    static final Bytes TICKET = Bytes.utf8("ticket");
+
+    private SampleInquiries() {}
+
+    /// The inquiry of the second of two founders.
+    public static Inquiry inquiry(CertificateRequest request, ClusterId cluster) {
+        Claim claim =
+                new Claim(
+                        Bytes.EMPTY,
+                        request.spkiSha256(),
+                        "b:7400",
+                        "b:6379",
+                        new TreeMap<>(Map.of("admin", "b:8081")),
+                        new TreeMap<>(Map.of("zone", "a")),
+                        new WireRange(1, 2));
+        return new Inquiry(claim, request.der(), List.of("a:7400", "b:7400"), cluster);
+    }
+
+    /// The reply that admits node 2 as a founder, with new keys.
+    public static InquiryReply.Admitted admitted(ClusterId cluster) {
+        ClusterCa authority = ClusterCa.create(cluster);
+        NodeId id = new NodeId(2);
+        NodeIdentity node = authority.newIdentity(id, Duration.ofDays(1));
+        EnrolmentReply.Issued issued =
+                new EnrolmentReply.Issued(id, node.chain(), node.roots(), List.of());
+        return new AdmissionGrant(issued, authority, TICKET).toReply(cluster);
+    }
+}

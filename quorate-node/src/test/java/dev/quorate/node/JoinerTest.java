@@ -3,6 +3,7 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Joiner.Joined;
 import dev.quorate.node.config.ConfigRefused;
@@ -88,6 +89,19 @@ class JoinerTest {
         assertThat(catalog.peers()).noneMatch(peer -> peer.spkiPin().isEmpty());
         assertThat(QuorateConfig.load(home, Map.of(), Map.of()).links().listen())
                 .isEqualTo("127.0.0.1:1");
+    }
+
+    @Test
+    void observerJoinsByTokenAndIsRecordedAsOne() throws IOException {
+        Map<String, String> settings = Map.of("cluster.role", "observer");
+
+        Joined joined =
+                Joiner.join(
+                        new Joiner.Plan(home, token(), "127.0.0.1:1", "", "", settings, Map.of()));
+
+        assertThat(founder.groupZero().view().topology().node(joined.node()))
+                .matches(NodeInfo::isObserver);
+        assertThat(home.resolve("tls/issuers")).doesNotExist();
     }
 
     @Test

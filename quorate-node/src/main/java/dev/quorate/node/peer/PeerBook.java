@@ -92,7 +92,7 @@ public final class PeerBook implements Pins {
         }
     }
 
-    private static boolean concernsPeers(MetadataView before, MetadataView after) {
+    static boolean concernsPeers(MetadataView before, MetadataView after) {
         return before.founded() != after.founded()
                 || before.version() != after.version()
                 || !before.topology().equals(after.topology())

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
@@ -68,6 +69,24 @@ class PeerBookTest {
         peers.close();
     }
 
+    @Test
+    void onlyChangesOfNodesAndTheirKeysUpdateTheLinks() {
+        ReplayedGroupZero groupZero = new ReplayedGroupZero();
+        groupZero.applied(
+                new MetadataEntry.SetClusterSetting(
+                        ClusterSettings.CLUSTER_ID, CLUSTER.toString()));
+        assertThat(concernsPeers(groupZero, new TopologyChange.Join(node(SELF)))).isTrue();
+        assertThat(concernsPeers(groupZero, new TopologyChange.Join(node(NEWEST)))).isTrue();
+        assertThat(concernsPeers(groupZero, new MetadataEntry.SetClusterSetting("note", "x")))
+                .isFalse();
+    }
+
+    private static boolean concernsPeers(ReplayedGroupZero groupZero, MetadataEntry entry) {
+        MetadataView before = groupZero.view();
+        groupZero.applied(entry);
+        return PeerBook.concernsPeers(before, groupZero.view());
+    }
+
     private static Bytes pin(NodeId node) {
         byte[] hash = new byte[32];
         hash[0] = (byte) node.value();
@@ -77,7 +96,7 @@ class PeerBookTest {
     private static NodeInfo node(NodeId id) {
         return new NodeInfo(
                 id,
-                NodeState.ACTIVE,
+                NodeState.JOINING,
                 pin(id),
                 "127.0.0.1:" + id.value(),
                 "",

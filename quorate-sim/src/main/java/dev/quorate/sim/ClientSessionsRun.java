@@ -15,9 +15,7 @@ import dev.quorate.node.remote.RemoteError;
 import dev.quorate.sim.workload.SessionCheck;
 import dev.quorate.sim.workload.SessionHolder;
 import dev.quorate.sim.workload.SessionNodes;
-import dev.quorate.sim.world.MachineKind;
 import dev.quorate.sim.world.World;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -30,7 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /// One run of [Scenario#CLIENT_SESSIONS]: clients call each node's [RemoteCoordination].
-final class ClientSessionsRun implements SimApplication {
+final class ClientSessionsRun implements RegisterApplication {
     private static final int ROUNDS = 2;
     private static final int IDLE_SESSIONS = 1_000;
     private static final int IDLE_SECONDS = 18;
@@ -323,20 +321,5 @@ final class ClientSessionsRun implements SimApplication {
     @Override
     public void crashed(NodeId node) {
         servers.crashed(node);
-    }
-
-    @Override
-    public StoredMachine create(GroupId group) {
-        return MachineKind.REGISTERS.create(group);
-    }
-
-    @Override
-    public long snapshotHash(Bytes snapshot) {
-        return MachineKind.REGISTERS.snapshotHash(snapshot);
-    }
-
-    @Override
-    public int versionOf(Bytes command) {
-        return ClusterVersion.V1;
     }
 }

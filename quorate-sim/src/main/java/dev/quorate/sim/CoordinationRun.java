@@ -12,9 +12,7 @@ import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.MachineKind;
 import dev.quorate.sim.world.Variant;
 import dev.quorate.sim.world.World;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.time.Duration;
@@ -29,7 +27,7 @@ import java.util.stream.LongStream;
 /// One run of [Scenario#COORDINATION]: a [CoordinationProcess] beside each node's core. Besides the
 /// usual faults, which are shorter than a session, nodes are away for long and proposals arrive
 /// very late.
-final class CoordinationRun implements SimApplication {
+final class CoordinationRun implements RegisterApplication {
     private static final int ROUNDS = 3;
 
     private final World world;
@@ -190,20 +188,5 @@ final class CoordinationRun implements SimApplication {
     @Override
     public void crashed(NodeId node) {
         check.crashed(Objects.requireNonNull(processes.remove(node)));
-    }
-
-    @Override
-    public StoredMachine create(GroupId group) {
-        return MachineKind.REGISTERS.create(group);
-    }
-
-    @Override
-    public long snapshotHash(Bytes snapshot) {
-        return MachineKind.REGISTERS.snapshotHash(snapshot);
-    }
-
-    @Override
-    public int versionOf(Bytes command) {
-        return ClusterVersion.V1;
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.transaction.GrantMessage;
 import dev.quorate.transaction.GrantMonitor;
 import dev.quorate.transaction.LockEvent;
 import dev.quorate.transaction.LockGate;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.LockTable;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.transaction.TransactionEntry.Lock;
@@ -135,12 +136,15 @@ final class GroupLocks implements LockGate.Listener<Request> {
 
     /// Why a request waits at the gate.
     String obstacleOf(Request request) {
-        SlotSet slots = Objects.requireNonNull(request.need()).slots();
-        List<Grant> holders = table.holders(slots);
+        LockSet locks = Objects.requireNonNull(request.need()).locks();
+        SlotSet slots = locks.slots();
+        List<Grant> holders = table.holders(locks);
         return (holders.isEmpty()
                         ? "other transactions use slots " + slots
                         : holders.getFirst().attempt()
-                                + " has locked slot "
+                                + (holders.getFirst().locks().isWhole()
+                                        ? " has locked slot "
+                                        : " has locked keys in slot ")
                                 + holders.getFirst().slots().intersection(slots).first())
                 + " in "
                 + group.id()

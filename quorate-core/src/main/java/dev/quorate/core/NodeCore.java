@@ -178,6 +178,11 @@ public final class NodeCore {
         return transactions.status();
     }
 
+    /// The number of this node's transactions that wait for its other ones.
+    public int queuedTransactions() {
+        return transactions.queued();
+    }
+
     /// The latest monotonic time at which [NodeInput.Wakeup] must be stepped.
     public long nextDeadlineNanos() {
         long deadline = requests.nextDeadlineNanos();
@@ -301,6 +306,7 @@ public final class NodeCore {
             case NodeInput.WentBack(GroupId id) -> onLane(id, GroupReplica::wentBack);
             case NodeInput.Applied applied ->
                     onLane(applied.group(), group -> applied(group, applied));
+            case NodeInput.SlotCrowded(GroupId group, int slot) -> transactions.drain(group, slot);
             case NodeInput.LocksChanged change ->
                     onLane(change.group(), group -> transactions.locksChanged(group, change));
             case NodeInput.Transact(var step) -> transactions.take(step);

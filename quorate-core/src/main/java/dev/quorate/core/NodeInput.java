@@ -133,6 +133,9 @@ public sealed interface NodeInput {
     record LocksChanged(GroupId group, boolean isWhole, List<LockEvent> events)
             implements NodeInput {}
 
+    /// A query waits for a moment at which its slot has no grant on keys. Repeated while it does.
+    record SlotCrowded(GroupId group, int slot) implements NodeInput {}
+
     /// An input for the coordinator of this node's transactions.
     record Transact(CoordinatorInput input) implements NodeInput {}
 

@@ -121,6 +121,10 @@ final class NodeTransactions implements TransactionPort {
         locks.changed(change);
     }
 
+    void drain(GroupId group, int slot) {
+        coordinator.drain(group, slot);
+    }
+
     /// Any message has arrived.
     void heard(NodeId from) {
         if (!watched.isEmpty()) {
@@ -181,6 +185,10 @@ final class NodeTransactions implements TransactionPort {
                 changed.removeFirst().admit();
             }
         } while (hasWork());
+    }
+
+    int queued() {
+        return coordinator.queued();
     }
 
     TransactionStatus status() {

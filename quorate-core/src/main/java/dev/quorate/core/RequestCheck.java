@@ -12,6 +12,7 @@ import dev.quorate.read.GroupQuery;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.session.LoadParts;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
@@ -93,6 +94,8 @@ final class RequestCheck {
             case GroupEntry.SessionWrite write -> versionOf.applyAsInt(write.command());
             case GroupEntry.Move(ShardChange change) ->
                     LoadParts.isPart(change) ? ClusterFeature.SPLIT_PIECES.since() : change.since();
+            case GroupEntry.Transaction(TransactionEntry.Lock lock) when !lock.locks().isWhole() ->
+                    ClusterFeature.KEY_LOCKS.since();
             case GroupEntry.Transaction _ -> ClusterFeature.TRANSACTIONS.since();
             case GroupEntry.Check _ -> CheckEntry.VERSION;
             case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;

@@ -201,6 +201,9 @@ final class QueryRunner {
         Query query = state.query();
         MachineLocks locks = state.open().locks();
         if (locks != null && mustWait(query, own, locks)) {
+            locks.crowdedSlotOf(own, query.appliedIndex())
+                    .ifPresent(slot ->
+                            completions.post(new NodeInput.SlotCrowded(query.group(), slot)));
             throw new NotYet();
         }
         if (state.open().hasMoved(query, own)) {

@@ -11,7 +11,9 @@ import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.transaction.Grant;
 import dev.quorate.transaction.GrantId;
+import dev.quorate.transaction.KeyedQueries;
 import dev.quorate.transaction.LockEvent;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.LockTable;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.SlotQuery.Observation;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +143,7 @@ public final class MachineLocks {
         EntryResult result = rules.apply(decoded);
         TransactionStep step = rules.step();
         if (step != null && !step.writes().isEmpty()) {
-            written(step.unlocked());
+            written(rules.released());
         }
         Bytes command = step == null ? null : machine.transacting(step);
         if (isAwaited && decoded instanceof Lock lock && result instanceof EntryResult.Value) {
@@ -171,9 +174,38 @@ public final class MachineLocks {
         if (table.grants().isEmpty() || closedMicros == 0) {
             return false;
         }
-        SlotSet slots = machine.slotsOfQuery(query);
-        boolean ignoresLaterGrants = slots.size() == 1 || slots.isWholeVShards();
-        return hasWriteGrant(slots, ignoresLaterGrants ? foundIndex : Long.MAX_VALUE, closedMicros);
+        LockSet read = locksOf(query);
+        boolean isScan = read.isWhole() && read.slots().isWholeVShards();
+        for (Grant grant : table.holders(read)) {
+            // nothing that the query reads has changed or expired since such a grant began
+            boolean coversIt = read.slots().size() == 1 && grant.locks().covers(read);
+            boolean waits =
+                    isScan || coversIt
+                            ? grant.attempt().writes() && grant.index() <= foundIndex
+                            : grant.attempt().writes() || !grant.locks().isWhole();
+            if (waits && grant.stampMicros() <= closedMicros) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The slot of a query that is held back, if it has only one, and keys in it were locked after
+    /// the query had arrived. Such grants may overlap for ever.
+    public OptionalInt crowdedSlotOf(Bytes query, long foundIndex) {
+        LockSet read = locksOf(query);
+        return read.slots().size() == 1
+                        && table.holders(read).stream()
+                                .anyMatch(grant ->
+                                        grant.index() > foundIndex && !grant.locks().covers(read))
+                ? OptionalInt.of(read.slots().first())
+                : OptionalInt.empty();
+    }
+
+    private LockSet locksOf(Bytes query) {
+        return machine instanceof KeyedQueries keyed
+                ? keyed.locksOfQuery(query)
+                : LockSet.of(machine.slotsOfQuery(query));
     }
 
     /// Like [#holdsBack(Bytes, long, long)], for a view of whole vShards.

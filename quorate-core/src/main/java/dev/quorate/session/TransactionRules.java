@@ -43,6 +43,7 @@ final class TransactionRules {
     private final List<Remembered> keep = new ArrayList<>();
     private SlotSet locked = SlotSet.NONE;
     private SlotSet unlocked = SlotSet.NONE;
+    private SlotSet released = SlotSet.NONE;
     private long timeMicros;
     private boolean hasEffect;
 
@@ -99,6 +100,16 @@ final class TransactionRules {
         return hasEffect ? new TransactionStep(writes, timeMicros, keep, locked, unlocked) : null;
     }
 
+    /// The slots in which grants have ended.
+    SlotSet released() {
+        return released;
+    }
+
+    /// A step names no slot for a grant on keys: the machine follows its row (rule L2).
+    private static SlotSet wholeSlotsOf(Grant grant) {
+        return grant.locks().isWhole() ? grant.slots() : SlotSet.NONE;
+    }
+
     private static EntryResult answer(Verdict verdict) {
         return new EntryResult.Value(TransactionAnswer.of(verdict).encode());
     }
@@ -120,7 +131,7 @@ final class TransactionRules {
         if (shards.isPaused(entry.stampMicros())) {
             return EntryResult.Moved.PAUSED;
         }
-        if (!locks.holders(lock.slots()).isEmpty()) {
+        if (!locks.holders(lock.locks()).isEmpty()) {
             return new EntryResult.Locked(lock.slots());
         }
         Grant grant =
@@ -129,10 +140,10 @@ final class TransactionRules {
                         entry.stampMicros(),
                         lock.attempt(),
                         lock.number(),
-                        lock.slots());
+                        lock.locks());
         change(new LockEvent.Granted(grant));
         keep.add(LockRows.of(grant));
-        locked = grant.slots();
+        locked = wholeSlotsOf(grant);
         return answer(Verdict.DONE);
     }
 
@@ -185,7 +196,8 @@ final class TransactionRules {
         if (shards.hasMarks()) {
             forget.addAll(shards.changed(grant.slots().vshards()));
         }
-        unlocked = unlocked.union(grant.slots());
+        unlocked = unlocked.union(wholeSlotsOf(grant));
+        released = released.union(grant.slots());
         change(new LockEvent.Ended(grant));
         return Verdict.DONE;
     }

@@ -30,7 +30,7 @@ final class AttemptGrants {
     private final TreeMap<Integer, Asked> requested = new TreeMap<>();
     private final TreeMap<Integer, Held> held = new TreeMap<>();
     private final Map<Integer, Integer> stageCounts = new TreeMap<>();
-    private final SlotIndex<Held> bySlot = new SlotIndex<>(Held::slots);
+    private final LockIndex<Held> bySlot = new LockIndex<>(Held::locks);
     private SlotSet covered = SlotSet.NONE;
     private int lastNumber;
     private long timeMicros;

@@ -7,9 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// Forms the batches of a coordinator. It runs one attempt per slot at a time; transactions that
-/// wait for the same slots share the next one.
+/// Forms the batches of a coordinator. It runs one attempt per lock at a time; transactions that
+/// wait for the same locks share the next one.
 ///
 /// A transaction that needs a *stalled* slot, which could not be locked lately, claims only that
 /// and locks it first. So it holds back no transaction that needs only its other slots.
@@ -18,24 +19,24 @@ final class AttemptQueue {
     static final class Batch {
         final List<PendingTransaction> jobs = new ArrayList<>();
 
-        /// The slots for which other transactions of this node wait.
-        SlotSet claim = SlotSet.NONE;
+        /// The locks for which other transactions of this node wait.
+        LockSet claim = LockSet.NONE;
     }
 
     private final TreeMap<Long, PendingTransaction> waiting = new TreeMap<>();
-    private final SlotIndex<RunningAttempt> running = new SlotIndex<>(RunningAttempt::claim);
+    private final LockIndex<RunningAttempt> running = new LockIndex<>(RunningAttempt::claim);
     private SlotSet stalled = SlotSet.NONE;
 
-    // the transactions before this one still wait, for these slots
+    // the transactions before this one still wait, for these locks
     private long unseen = Long.MAX_VALUE;
-    private WantedSlots blocked = new WantedSlots();
+    private WantedLocks blocked = new WantedLocks();
 
     /// Lets a new transaction join an attempt that is still locking, or else wait.
     void offer(PendingTransaction job) {
-        SlotSet claim = claimOf(job);
+        LockSet claim = claimOf(job);
         List<RunningAttempt> holders = running.holders(claim);
         if (holders.isEmpty()
-                || !holders.getFirst().claim().containsAll(claim)
+                || !holders.getFirst().claim().covers(claim)
                 || !holders.getFirst().join(job)) {
             add(job);
         }
@@ -46,13 +47,17 @@ final class AttemptQueue {
         unseen = waiting.lastKey() == job.id() ? Math.min(unseen, job.id()) : 0;
     }
 
+    int size() {
+        return waiting.size();
+    }
+
     void started(RunningAttempt attempt) {
         running.add(attempt);
     }
 
     void ended(RunningAttempt attempt) {
         running.remove(attempt);
-        if (blocked.intersects(attempt.claim())) {
+        if (blocked.conflicts(attempt.claim())) {
             unseen = 0;
         }
     }
@@ -73,11 +78,12 @@ final class AttemptQueue {
         return slots.intersection(stalled);
     }
 
-    private SlotSet claimOf(PendingTransaction job) {
+    private LockSet claimOf(PendingTransaction job) {
         if (job.isSnapshot()) {
-            return SlotSet.NONE;
+            return LockSet.NONE;
         }
-        return stalled.intersects(job.slots) ? stalledAmong(job.slots) : job.slots;
+        SlotSet first = stalledAmong(job.locks.slots());
+        return first.isEmpty() ? job.locks : job.locks.within(first);
     }
 
     /// Removes and returns the transactions whose deadline has passed.
@@ -89,25 +95,25 @@ final class AttemptQueue {
         return late;
     }
 
-    /// Removes and returns the batches that may start. No transaction overtakes an earlier one that
-    /// shares a slot.
+    /// Removes and returns the batches that may start. No transaction overtakes an earlier one with
+    /// which it conflicts.
     List<Batch> takeBatches(int sizeMax) {
         if (unseen == Long.MAX_VALUE) {
             return List.of();
         }
-        blocked = unseen == 0 ? new WantedSlots() : blocked;
+        blocked = unseen == 0 ? new WantedLocks() : blocked;
         Iterator<PendingTransaction> all = waiting.tailMap(unseen).values().iterator();
         unseen = Long.MAX_VALUE;
         Set<Batch> batches = new LinkedHashSet<>();
-        SlotIndex<Batch> bySlot = new SlotIndex<>(batch -> batch.claim);
+        LockIndex<Batch> byLock = new LockIndex<>(batch -> batch.claim);
         while (all.hasNext()) {
             PendingTransaction job = all.next();
-            SlotSet claim = claimOf(job);
+            LockSet claim = claimOf(job);
             Set<Batch> overlapping =
-                    blocked.intersects(claim) || !running.holders(claim).isEmpty()
+                    blocked.conflicts(claim) || !running.holders(claim).isEmpty()
                             ? null
-                            : new LinkedHashSet<>(bySlot.holders(claim));
-            if (overlapping == null || !mayShare(job, overlapping, sizeMax)) {
+                            : toJoin(job, claim, byLock, sizeMax);
+            if (overlapping == null) {
                 blocked.add(claim);
                 continue;
             }
@@ -116,15 +122,27 @@ final class AttemptQueue {
             joined.claim = claim;
             for (Batch part : overlapping) {
                 batches.remove(part);
-                bySlot.remove(part);
+                byLock.remove(part);
                 joined.jobs.addAll(part.jobs);
                 joined.claim = part.claim.union(joined.claim);
             }
             joined.jobs.add(job);
             batches.add(joined);
-            bySlot.add(joined);
+            byLock.add(joined);
         }
         return List.copyOf(batches);
+    }
+
+    /// The batches that a transaction joins; null if it must wait. Those that share only a slot
+    /// with it are joined if possible, which saves log entries.
+    private static @Nullable Set<Batch> toJoin(
+            PendingTransaction job, LockSet claim, LockIndex<Batch> batches, int sizeMax) {
+        Set<Batch> near = new LinkedHashSet<>(batches.holders(claim.slots()));
+        if (mayShare(job, near, sizeMax)) {
+            return near;
+        }
+        Set<Batch> conflicting = new LinkedHashSet<>(batches.holders(claim));
+        return mayShare(job, conflicting, sizeMax) ? conflicting : null;
     }
 
     private static boolean mayShare(PendingTransaction job, Set<Batch> batches, int sizeMax) {

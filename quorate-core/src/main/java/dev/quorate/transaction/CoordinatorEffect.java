@@ -25,8 +25,13 @@ public sealed interface CoordinatorEffect {
     /// A grant, with the replies to the first of its queries.
     record Held(
             GrantId id,
-            SlotSet slots,
+            LockSet locks,
             long stampMicros,
             List<SlotBytes> queries,
-            List<Bytes> values) {}
+            List<Bytes> values) {
+        /// The slots in which it holds something.
+        public SlotSet slots() {
+            return locks.slots();
+        }
+    }
 }

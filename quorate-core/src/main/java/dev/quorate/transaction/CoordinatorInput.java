@@ -20,7 +20,7 @@ public sealed interface CoordinatorInput {
             int family,
             int readMillis,
             int firstSlot,
-            SlotSet slots,
+            LockSet locks,
             List<SlotBytes> firstReads,
             long deadlineNanos,
             boolean awaitsResult)
@@ -38,7 +38,8 @@ public sealed interface CoordinatorInput {
         long run();
     }
 
-    /// The body of a job needs more slots. Answered by `Resume` or `Discard`.
+    /// The body of a job needs more whole slots. Answered by `Resume` or `Discard`; in a run that
+    /// holds keys, always by `Discard`.
     record Extend(long run, long job, SlotSet slots, List<SlotBytes> reads) implements OfRun {}
 
     /// A body applies a command before the commit. Answered by `Resume` or `Discard`.

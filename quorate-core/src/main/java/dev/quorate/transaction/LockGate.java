@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Holds requests back on a leader until their slots are free as of the end of its log, so that
-/// they are appended directly behind the releasing entry. Writes to one slot go first; the others
-/// go by age, and none overtakes an older one that shares a slot. The exception is a wide reader,
-/// such as a snapshot, while it waits for a long transaction (ADR 67).
+/// Holds requests back on a leader until their slots or keys are free as of the end of its log, so
+/// that they are appended directly behind the releasing entry. Writes to one slot go first; the
+/// others go by age, and none overtakes an older one with which it conflicts. The exception is a
+/// wide reader, such as a snapshot, while it waits for a long transaction (ADR 67).
 ///
 /// It serves only progress: locks are checked again at apply (rule R26). One instance per term.
 ///
@@ -47,6 +47,11 @@ public final class LockGate<T> {
     /// @param moving the vShard, if the request freezes it or gives it away: it also waits for open
     ///   commits (rule R32)
     public record Need(SlotSet slots, Age age, @Nullable Lock lock, @Nullable VShardId moving) {
+        /// Only a request for a grant can do with less than whole slots.
+        public LockSet locks() {
+            return lock == null ? LockSet.of(slots) : lock.locks();
+        }
+
         boolean goesFirst() {
             return lock == null && slots.size() == 1;
         }
@@ -83,7 +88,7 @@ public final class LockGate<T> {
     // entries that are not applied yet, the grants that they will create, and those that they will
     // end
     private final ArrayDeque<Appended> unapplied = new ArrayDeque<>();
-    private final SlotIndex<Lock> locking = new SlotIndex<>(Lock::slots);
+    private final LockIndex<Lock> locking = new LockIndex<>(Lock::locks);
     private final Set<Long> ending = new HashSet<>();
 
     private final Map<T, Waiter<T>> waiters = new LinkedHashMap<>();
@@ -181,13 +186,13 @@ public final class LockGate<T> {
     /// Appends the requests that need not wait any more.
     public void admit(Listener<T> listener, long nowNanos) {
         for (Set<T> queue : List.copyOf(writes.values())) {
-            if (isFree(
-                    Objects.requireNonNull(waiters.get(queue.iterator().next())).need(),
-                    listener)) {
+            Need need = Objects.requireNonNull(waiters.get(queue.iterator().next())).need();
+            if (isFree(need, need.locks(), listener)) {
                 List.copyOf(queue).forEach(request -> pass(request, listener));
             }
         }
-        WantedSlots wanted = new WantedSlots();
+        SlotSet written = SlotSet.of(writes.keySet().stream().mapToInt(slot -> slot).toArray());
+        WantedLocks wanted = new WantedLocks();
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
@@ -196,10 +201,12 @@ public final class LockGate<T> {
                     && !isRepeated
                     && (isInGap || givesWay(waiter, listener, nowNanos))) {
                 waitAside(need, listener, nowNanos);
-            } else if (isRepeated || (isFree(need, listener) && !wanted.intersects(need.slots()))) {
+            } else if (isRepeated
+                    || (isFree(need, awaited(need, written), listener)
+                            && !wanted.conflicts(need.locks()))) {
                 pass(waiter.request(), listener);
             } else {
-                wanted.add(need.slots());
+                wanted.add(need.locks());
             }
         }
     }
@@ -207,7 +214,7 @@ public final class LockGate<T> {
     /// A reader that lets others pass wounds only holders that may be stuck. Others would get their
     /// slots back at once, and be wounded again without end.
     private void waitAside(Need need, Listener<T> listener, long nowNanos) {
-        for (Grant grant : table.holders(need.slots())) {
+        for (Grant grant : table.holders(need.locks())) {
             if (!ending.contains(grant.index())
                     && nowNanos - listener.sinceNanos(grant) >= RESERVE_NANOS_MIN) {
                 listener.blocks(grant, need.wounds(grant));
@@ -217,7 +224,7 @@ public final class LockGate<T> {
 
     /// Without a gap, a writer would wait for the slow snapshots of several nodes in a row.
     private boolean isInGap(Need need, Listener<T> listener, long nowNanos) {
-        for (Grant grant : table.holders(need.slots())) {
+        for (Grant grant : table.holders(need.locks())) {
             if (isWideRead(grant.attempt(), grant.slots())
                     && nowNanos - listener.sinceNanos(grant) >= GAP_NANOS) {
                 gapEndNanos = nowNanos + GAP_NANOS;
@@ -241,7 +248,7 @@ public final class LockGate<T> {
 
         long waitedNanos = nowNanos - readers.getOrDefault(need.age(), waiter.sinceNanos());
         long limitNanos = Math.clamp(waitedNanos, RESERVE_NANOS_MIN, RESERVE_NANOS_MAX);
-        return table.holders(need.slots()).stream()
+        return table.holders(need.locks()).stream()
                 .anyMatch(grant ->
                         !ending.contains(grant.index())
                                 && nowNanos - listener.sinceNanos(grant) > limitNanos);
@@ -252,9 +259,18 @@ public final class LockGate<T> {
         listener.append(request);
     }
 
-    private boolean isFree(Need need, Listener<T> listener) {
-        boolean isFree = locking.holders(need.slots()).isEmpty();
-        for (Grant grant : table.holders(need.slots())) {
+    /// No new grant enters a slot for which a write waits, or overlapping grants would starve it
+    /// (rule L4). A request behind the write thus waits for all holders of that slot, and must
+    /// wound them as if it needed their keys.
+    private static LockSet awaited(Need need, SlotSet written) {
+        return need.locks().isWhole() || !need.slots().intersects(written)
+                ? need.locks()
+                : LockSet.of(need.slots().intersection(written));
+    }
+
+    private boolean isFree(Need need, LockSet locks, Listener<T> listener) {
+        boolean isFree = locking.holders(locks).isEmpty();
+        for (Grant grant : table.holders(locks)) {
             if (!ending.contains(grant.index())) {
                 isFree = false;
                 listener.blocks(grant, need.wounds(grant));

@@ -8,7 +8,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Prefixes;
-import dev.quorate.types.SlotSet;
 
 /// The rows in which a state machine keeps a [LockTable], in one durable unit with its data (rule
 /// R3).
@@ -16,6 +15,7 @@ public final class LockRows {
     private static final int GRANT = LockedSlots.ROW_PREFIX.at(1);
     private static final int COMMIT = 2;
     private static final int STAGE = 3;
+    private static final int GRANT_ON_KEYS = 4;
 
     /// Shorter than the names of all other kept rows.
     private static final int NAME_BYTES_MAX = 14;
@@ -29,13 +29,18 @@ public final class LockRows {
                 && name.at(0) == Prefixes.OfEntry.TRANSACTION.code();
     }
 
+    /// Whether a kept row is a grant that holds keys, not whole slots.
+    public static boolean isGrantOnKeys(Bytes name) {
+        return isOne(name) && name.at(1) == GRANT_ON_KEYS;
+    }
+
     private static BytesWriter name(int kind, long number) {
         return new BytesWriter().u8(Prefixes.OfEntry.TRANSACTION.code()).u8(kind).i64(number);
     }
 
     /// The name of a grant's row.
     public static Bytes nameOf(Grant grant) {
-        return name(GRANT, grant.index()).finish();
+        return name(grant.locks().isWhole() ? GRANT : GRANT_ON_KEYS, grant.index()).finish();
     }
 
     /// The name of a stage's row.
@@ -48,24 +53,24 @@ public final class LockRows {
         return name(COMMIT, commit.attempt().id()).finish();
     }
 
-    /// The row of a grant. It begins with what [LockedSlots] reads.
+    /// The row of a grant. For whole slots it begins with what [LockedSlots] reads.
     public static Remembered of(Grant grant) {
-        BytesWriter out = grant.slots().writeTo(new BytesWriter()).i64(grant.stampMicros());
+        BytesWriter out = grant.locks().writeTo(new BytesWriter()).i64(grant.stampMicros());
         return new Remembered(
                 nameOf(grant), grant.attempt().writeTo(out).i32(grant.number()).finish());
     }
 
+    /// Decodes the row of a grant.
+    public static Grant grantOf(Remembered row) {
+        BytesReader in = new BytesReader(row.result());
+        LockSet locks = LockSet.read(in, !isGrantOnKeys(row.name()));
+        return new Grant(
+                row.name().asBuffer().getLong(2), in.i64(), Attempt.read(in), in.i32(), locks);
+    }
+
     static LockEvent decode(Remembered row) {
-        if (row.name().at(1) == GRANT) {
-            BytesReader in = new BytesReader(row.result());
-            SlotSet slots = SlotSet.read(in);
-            return new LockEvent.Granted(
-                    new Grant(
-                            row.name().asBuffer().getLong(2),
-                            in.i64(),
-                            Attempt.read(in),
-                            in.i32(),
-                            slots));
+        if (row.name().at(1) == GRANT || isGrantOnKeys(row.name())) {
+            return new LockEvent.Granted(grantOf(row));
         }
         TransactionEntry entry = TransactionEntry.decode(row.result());
         return entry instanceof Stage stage

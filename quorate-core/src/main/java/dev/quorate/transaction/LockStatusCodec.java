@@ -88,7 +88,13 @@ public final class LockStatusCodec {
     }
 
     private static Holder holder(BytesReader in) {
-        Grant grant = new Grant(in.i64(), in.i64(), Attempt.read(in), in.i32(), SlotSet.read(in));
+        Grant grant =
+                new Grant(
+                        in.i64(),
+                        in.i64(),
+                        Attempt.read(in),
+                        in.i32(),
+                        LockSet.of(SlotSet.read(in)));
         return new Holder(grant, in.choice(STATES), in.i64());
     }
 

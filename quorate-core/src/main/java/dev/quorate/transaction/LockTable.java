@@ -21,7 +21,7 @@ public final class LockTable {
     private static final int PART_BYTES = 128;
 
     private final TreeMap<Long, Grant> grants = new TreeMap<>();
-    private final SlotIndex<Grant> bySlot = new SlotIndex<>(Grant::slots);
+    private final LockIndex<Grant> byLock = new LockIndex<>(Grant::locks);
     private final TreeMap<Long, List<Stage>> stages = new TreeMap<>();
     private final TreeMap<Long, Commit> open = new TreeMap<>();
     private long keptBytes;
@@ -39,7 +39,7 @@ public final class LockTable {
         switch (event) {
             case LockEvent.Granted(Grant grant) -> {
                 grants.put(grant.index(), grant);
-                bySlot.add(grant);
+                byLock.add(grant);
             }
             case LockEvent.Staged(Stage stage) -> {
                 stages.computeIfAbsent(stage.grant().index(), _ -> new ArrayList<>()).add(stage);
@@ -51,7 +51,7 @@ public final class LockTable {
                 }
                 stages.remove(grant.index());
                 grants.remove(grant.index());
-                bySlot.remove(grant);
+                byLock.remove(grant);
             }
             case LockEvent.Opened(Commit commit) -> {
                 open.put(commit.attempt().id(), commit);
@@ -105,7 +105,7 @@ public final class LockTable {
 
     /// The grant of an earlier copy of this request; null for none.
     public @Nullable Grant grantedTo(Lock lock) {
-        for (Grant grant : holders(SlotSet.of(lock.slots().first()))) {
+        for (Grant grant : holders(lock.locks().first())) {
             if (grant.attempt().id() == lock.attempt().id() && grant.number() == lock.number()) {
                 return grant;
             }
@@ -113,9 +113,14 @@ public final class LockTable {
         return null;
     }
 
-    /// The grants on any of these slots, perhaps repeatedly.
+    /// The grants that conflict with these locks, perhaps repeatedly.
+    public List<Grant> holders(LockSet locks) {
+        return byLock.holders(locks);
+    }
+
+    /// The grants on anything in these slots, perhaps repeatedly.
     public List<Grant> holders(SlotSet slots) {
-        return bySlot.holders(slots);
+        return byLock.holders(slots);
     }
 
     /// What is stored under a grant, in order.

@@ -18,8 +18,8 @@ final class PendingTransaction {
 
     final long sinceNanos;
 
-    /// Declared slots, and those that its body has used.
-    SlotSet slots;
+    /// Declared locks, and the slots that its body has used.
+    LockSet locks;
 
     Age age;
     int family;
@@ -37,7 +37,7 @@ final class PendingTransaction {
         this.age = age;
         sinceNanos = nowNanos;
         notBeforeNanos = nowNanos;
-        slots = begin.slots();
+        locks = begin.locks();
         family = begin.family();
         readMillis = begin.readMillis();
         deadlineNanos = begin.deadlineNanos();
@@ -53,7 +53,7 @@ final class PendingTransaction {
 
     /// Its body uses further slots.
     void extend(SlotSet more) {
-        slots = slots.union(more);
+        locks = locks.union(LockSet.of(more));
         extensions++;
     }
 

@@ -50,13 +50,14 @@ final class RunningAttempt {
     private final TransactionPort port;
     private final Attempt attempt;
     private final List<PendingTransaction> jobs;
-    private final SlotSet claim;
+    private final LockSet claim;
     private final long endNanos;
     private final AttemptGrants grants = new AttemptGrants();
     private AttemptPhase phase;
 
-    /// The slots to lock: those that were declared, and those that bodies have used since.
-    private SlotSet wanted = SlotSet.NONE;
+    /// The locks to take: those that were declared, and the slots that bodies have used since. A
+    /// set of keys never grows, so there is one grant per slot (rule L3).
+    private LockSet wanted = LockSet.NONE;
 
     /// The reads for which a body last needed further slots. They are answered with the locks.
     private List<SlotBytes> laterReads = List.of();
@@ -76,8 +77,11 @@ final class RunningAttempt {
         claim = batch.claim;
         long startNanos = port.nanos();
         for (PendingTransaction job : jobs) {
-            wanted = wanted.union(job.slots);
+            wanted = wanted.union(job.locks);
             startNanos = job.notBeforeNanos - startNanos > 0 ? job.notBeforeNanos : startNanos;
+        }
+        if ((long) wanted.keyCount() * LockSet.KEY_BYTES > port.limits().firstReadBytesMax()) {
+            wanted = LockSet.of(wanted.slots());
         }
         phase = new Waiting(startNanos);
     }
@@ -86,7 +90,7 @@ final class RunningAttempt {
         return attempt.id();
     }
 
-    SlotSet claim() {
+    LockSet claim() {
         return claim;
     }
 
@@ -103,22 +107,22 @@ final class RunningAttempt {
     /// attempt holds no other lock while it waits for them. A snapshot takes their whole groups, or
     /// it would wait twice for each.
     private SlotSet lockedFirst() {
-        SlotSet stalled = coordinator.queue().stalledAmong(wanted);
+        SlotSet stalled = coordinator.queue().stalledAmong(wanted.slots());
         if (stalled.isEmpty() || !jobs.getFirst().locksAll()) {
             return stalled;
         }
-        return wanted.byGroup(port::ownerOf).values().stream()
+        return wanted.slots().byGroup(port::ownerOf).values().stream()
                 .filter(stalled::intersects)
                 .reduce(SlotSet.NONE, SlotSet::union);
     }
 
-    /// Adds a transaction, if no body has run yet and its slots are covered.
+    /// Adds a transaction, if no body has run yet and its locks are covered.
     boolean join(PendingTransaction job) {
         return !(phase instanceof WithRun)
                 && jobs.size() < port.limits().batchMax()
                 && job.sharesWith(jobs.getFirst())
                 && (attempt.writes() || !job.writes())
-                && wanted.containsAll(job.slots)
+                && wanted.covers(job.locks)
                 && jobs.add(job);
     }
 
@@ -127,7 +131,7 @@ final class RunningAttempt {
     /// When all requests are granted: requests what is missing, or lets the bodies run.
     private void advance() {
         if (grants.isComplete()) {
-            request(wanted.minus(grants.covered()));
+            request(wanted.slots().minus(grants.covered()));
         }
         if (!grants.isComplete()) {
             return;
@@ -156,7 +160,7 @@ final class RunningAttempt {
                             new Lock(
                                     attempt,
                                     grants.request(group, slots),
-                                    slots,
+                                    wanted.within(slots),
                                     reads.stream().map(SlotBytes::content).toList());
                     port.propose(
                             group, lock, timeoutNanos, outcome -> locked(lock, reads, outcome));
@@ -192,7 +196,7 @@ final class RunningAttempt {
                 phase = new Locking(port.nanos());
             }
             grants.granted(
-                    new Held(id, lock.slots(), answer.stampMicros(), reads, answer.values()));
+                    new Held(id, lock.locks(), answer.stampMicros(), reads, answer.values()));
             if (answer.stampMicros() > attempt.limitMicros() - port.limits().graceNanos() / 2_000) {
                 retryLater("the log time of " + id.group() + " is ahead of this node's clock");
             } else {
@@ -270,14 +274,20 @@ final class RunningAttempt {
     }
 
     private void extend(Extend more) {
-        wanted = wanted.union(more.slots());
+        boolean isWide = false;
         for (PendingTransaction job : jobs) {
             if (job.id() == more.job()) {
                 job.extend(more.slots());
-                if (job.isWide()) {
-                    escalate(more.slots());
-                }
+                isWide = job.isWide();
             }
+        }
+        if (!wanted.isWhole()) {
+            retryLater("it needs whole slots");
+            return;
+        }
+        wanted = wanted.union(LockSet.of(more.slots()));
+        if (isWide) {
+            escalate(more.slots());
         }
         laterReads = more.reads();
         phase = new Extending(run());
@@ -294,7 +304,7 @@ final class RunningAttempt {
                             port.hasLeader(group)
                                     && coordinator.queue().stalledAmong(slots).isEmpty();
                     if (isUp || slots.intersects(needed)) {
-                        wanted = wanted.union(slots);
+                        wanted = wanted.union(LockSet.of(slots));
                     }
                 });
     }

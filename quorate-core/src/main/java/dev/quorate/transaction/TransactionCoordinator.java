@@ -3,7 +3,9 @@ package dev.quorate.transaction;
 import dev.quorate.api.Outcome;
 import dev.quorate.transaction.CoordinatorInput.Begin;
 import dev.quorate.transaction.TransactionEntry.Finish;
+import dev.quorate.transaction.TransactionEntry.Lock;
 import dev.quorate.transaction.TransactionStatus.Event;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCoordinator {
     private static final int ENDED_MAX = 4096;
 
+    /// How long writers wait for the grant of [#drain] if its release is lost.
+    private static final int DRAIN_MILLIS = 100;
+
     private final NodeId self;
     private final TransactionPort port;
     private final RandomGenerator random;
@@ -37,6 +42,7 @@ public final class TransactionCoordinator {
 
     private final Set<GrantId> releasing = new HashSet<>();
 
+    private final Set<Integer> draining = new HashSet<>();
     private long lastRun;
     private long seenMicros;
 
@@ -55,6 +61,11 @@ public final class TransactionCoordinator {
     /// The number of transactions that have not ended.
     public int running() {
         return jobs.size();
+    }
+
+    /// The number of them that wait for the locks of others.
+    public int queued() {
+        return queue.size();
     }
 
     /// Takes an input. New attempts begin at [#flush].
@@ -79,7 +90,8 @@ public final class TransactionCoordinator {
     private void begin(Begin begin) {
         PendingTransaction job = new PendingTransaction(begin, newAge(), port.nanos());
         jobs.put(job.id(), job);
-        begin.slots()
+        begin.locks()
+                .slots()
                 .byGroup(port::ownerOf)
                 .forEach((group, slots) -> {
                     if (!port.hasLeader(group)) {
@@ -110,7 +122,42 @@ public final class TransactionCoordinator {
         }
     }
 
-    /// Starts the attempts whose slots are free on this node.
+    /// Takes a read grant on a whole slot, and returns it at once. For that moment the slot has no
+    /// grant on keys, so a query that waits for all of them ends.
+    public void drain(GroupId group, int slot) {
+        if (!draining.add(slot)) {
+            return;
+        }
+        long timeoutNanos = port.limits().requestNanos();
+        Attempt reader =
+                new Attempt(
+                        random.nextLong(),
+                        self,
+                        newAge(),
+                        KeySlot.vshardOfSlot(slot),
+                        limitMicros(timeoutNanos),
+                        DRAIN_MILLIS);
+        Lock lock = new Lock(reader, 1, LockSet.of(SlotSet.of(slot)), List.of());
+        port.propose(
+                group,
+                lock,
+                timeoutNanos,
+                outcome -> {
+                    draining.remove(slot);
+                    if (outcome instanceof Outcome.Applied applied) {
+                        long index = TransactionAnswer.decode(applied.result()).index();
+                        release(new GrantId(group, index, reader.id(), lock.number()));
+                    }
+                });
+    }
+
+    /// The log time until which an attempt that lasts this long can commit.
+    private long limitMicros(long nanos) {
+        return Math.max(seenMicros, port.wallMicros())
+                + (nanos + port.limits().graceNanos()) / 1_000;
+    }
+
+    /// Starts the attempts whose locks are free on this node.
     public void flush() {
         for (AttemptQueue.Batch batch : queue.takeBatches(port.limits().batchMax())) {
             start(batch);
@@ -131,9 +178,6 @@ public final class TransactionCoordinator {
                             nanos,
                             TransactionLimits.ATTEMPT_NANOS_MAX);
         }
-        long limitMicros =
-                Math.max(seenMicros, port.wallMicros())
-                        + (nanos + port.limits().graceNanos()) / 1_000;
         RunningAttempt attempt =
                 new RunningAttempt(
                         this,
@@ -143,7 +187,7 @@ public final class TransactionCoordinator {
                                 self,
                                 age,
                                 KeySlot.vshardOfSlot(first.begin.firstSlot()),
-                                limitMicros,
+                                limitMicros(nanos),
                                 readMillis),
                         batch,
                         port.nanos() + nanos);

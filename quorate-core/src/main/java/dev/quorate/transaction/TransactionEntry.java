@@ -13,15 +13,21 @@ import java.util.List;
 /// be repeated, however late. Its result is a [TransactionAnswer]. Needs cluster version 4.
 public sealed interface TransactionEntry {
 
-    /// Creates a grant, if the slots are owned and free.
+    /// Creates a grant, if the slots are owned and the locks are free. Locks on keys need cluster
+    /// version 5.
     ///
     /// @param queries answered with the grant
-    record Lock(Attempt attempt, int number, SlotSet slots, List<Bytes> queries)
+    record Lock(Attempt attempt, int number, LockSet locks, List<Bytes> queries)
             implements TransactionEntry {
         public Lock {
-            if (slots.isEmpty()) {
+            if (locks.slots().isEmpty()) {
                 throw new MalformedBytes("a lock on no slot");
             }
+        }
+
+        /// The slots in which it locks something.
+        public SlotSet slots() {
+            return locks.slots();
         }
     }
 
@@ -81,8 +87,11 @@ public sealed interface TransactionEntry {
     default Bytes encode() {
         return switch (this) {
             case Lock e ->
-                    e.slots
-                            .writeTo(e.attempt.writeTo(head(1, 0)).i32(e.number))
+                    e.locks
+                            .writeTo(
+                                    e.attempt
+                                            .writeTo(head(e.locks.isWhole() ? 1 : 7, 0))
+                                            .i32(e.number))
                             .list(e.queries)
                             .finish();
             case Stage e ->
@@ -123,7 +132,12 @@ public sealed interface TransactionEntry {
         long timeMicros = in.i64();
         TransactionEntry entry =
                 switch (kind) {
-                    case 1 -> new Lock(Attempt.read(in), in.i32(), SlotSet.read(in), in.list());
+                    case 1, 7 ->
+                            new Lock(
+                                    Attempt.read(in),
+                                    in.i32(),
+                                    LockSet.read(in, kind == 1),
+                                    in.list());
                     case 2 ->
                             new Stage(
                                     GrantId.read(in), in.i32(), in.bytes(), in.bytes(), in.bytes());

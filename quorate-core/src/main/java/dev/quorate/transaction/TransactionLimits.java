@@ -3,7 +3,8 @@ package dev.quorate.transaction;
 /// Limits of transactions. None of them affects the result of a log entry.
 ///
 /// @param batchMax transactions in one attempt
-/// @param firstReadBytesMax queries in one `Lock`
+/// @param firstReadBytesMax queries in one `Lock`; and the keys of one attempt, beyond which it
+///   locks whole slots
 /// @param commitBytesMax writes in one `Commit`; more are staged, in parts of a third of this
 /// @param writeBytesMax writes of one attempt
 /// @param keptBytesMax open commits and staged writes of a group, beyond which it grants no write

@@ -90,6 +90,8 @@ public enum ClusterFeature {
     CLIENT_COMMANDS(ClusterVersion.V5),
     /// Nodes that never vote and never get the CA's key.
     OBSERVERS(ClusterVersion.V5),
+    /// Locks on single keys of a slot.
+    KEY_LOCKS(ClusterVersion.V5),
     /// Messages and rows of entities.
     ENTITIES(ClusterVersion.V5),
     /// Sessions and claims of clients, and timed locks.

@@ -9,6 +9,7 @@ import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.session.SlotLog;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -68,7 +69,7 @@ class NodeTransactionsTest {
                                 CoordinatorInput.Begin.ALONE,
                                 0,
                                 0,
-                                SlotSet.of(0),
+                                LockSet.of(SlotSet.of(0)),
                                 List.of(),
                                 deadlineNanos,
                                 /* awaitsResult= */ true)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.GrantId;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.transaction.TransactionEntry.Abort;
 import dev.quorate.transaction.TransactionEntry.Close;
@@ -37,7 +38,7 @@ class ReleaseAdmissionTest {
     @Test
     void aFullNodeRefusesOnlyNewLocks() {
         NodeConfig.NodeLimits one = new NodeConfig.NodeLimits(1, 1, 0, 1, 1, 0, 1);
-        Lock lock = new Lock(ATTEMPT, 1, SlotSet.of(0), List.of());
+        Lock lock = new Lock(ATTEMPT, 1, LockSet.of(SlotSet.of(0)), List.of());
         RequestTable table = new RequestTable();
         table.add(request(lock));
         Admission disk = new Admission();

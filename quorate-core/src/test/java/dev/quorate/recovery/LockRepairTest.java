@@ -8,6 +8,7 @@ import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.Grant;
 import dev.quorate.transaction.LockEvent;
 import dev.quorate.transaction.LockRows;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.LockTable;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.transaction.TransactionEntry.Finish;
@@ -28,7 +29,7 @@ class LockRepairTest {
     private static final VShardId LOCKED = new VShardId(1);
     private static final Attempt ATTEMPT =
             new Attempt(7, new NodeId(1), new Age(1, 1), new VShardId(0), 900, 0);
-    private static final Grant GRANT = new Grant(5, 100, ATTEMPT, 2, SlotSet.of(16));
+    private static final Grant GRANT = new Grant(5, 100, ATTEMPT, 2, LockSet.of(SlotSet.of(16)));
 
     private final LockTable home = new LockTable(List.of());
     private final LockTable other = new LockTable(List.of(LockRows.of(GRANT)));

@@ -10,6 +10,7 @@ import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.Grant;
 import dev.quorate.transaction.GrantWrites;
 import dev.quorate.transaction.LockRows;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.LockTable;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.transaction.TransactionEntry;
@@ -28,7 +29,7 @@ class LocksInOperationsTest {
     private static final VShardId LOCKED = new VShardId(1);
     private static final Attempt ATTEMPT =
             new Attempt(7, new NodeId(1), new Age(1, 1), HOME, 900, 0);
-    private static final Grant GRANT = new Grant(5, 100, ATTEMPT, 2, SlotSet.of(16));
+    private static final Grant GRANT = new Grant(5, 100, ATTEMPT, 2, LockSet.of(SlotSet.of(16)));
 
     private final LockTable locks = new LockTable(List.of(LockRows.of(GRANT)));
     private final ShardTable shards = new ShardTable(List.of());

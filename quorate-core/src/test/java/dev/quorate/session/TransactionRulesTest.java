@@ -14,6 +14,7 @@ import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.GrantId;
 import dev.quorate.transaction.GrantWrites;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.transaction.TransactionAnswer.Verdict;
@@ -81,7 +82,7 @@ class TransactionRulesTest {
     private GrantId lock(Attempt attempt, int... slots) {
         return new GrantId(
                 new GroupId(1),
-                answer(new Lock(attempt, 1, SlotSet.of(slots), List.of())).index(),
+                answer(new Lock(attempt, 1, LockSet.of(SlotSet.of(slots)), List.of())).index(),
                 attempt.id(),
                 1);
     }
@@ -114,13 +115,75 @@ class TransactionRulesTest {
 
         assertThat(lock(FIRST, 0)).isEqualTo(grant);
         assertThat(write("0,1:plain")).isEqualTo(new EntryResult.Locked(SlotSet.of(0, 1)));
-        assertThat(result(new Lock(SECOND, 1, SlotSet.of(0), List.of())))
+        assertThat(result(new Lock(SECOND, 1, LockSet.of(SlotSet.of(0)), List.of())))
                 .isInstanceOf(EntryResult.Locked.class);
         assertThat(new LockedSlots(state.remembered()).sinceMicros(0)).isEqualTo(1);
         write("1:beside");
         verdict(commit(grant));
         write("0:after");
         assertThat(state.writes).containsExactly("1:beside", "0:here@1", "0:after");
+    }
+
+    private GrantId lockKey(Attempt attempt, String key) {
+        return new GrantId(new GroupId(1), answer(onKey(attempt, key)).index(), attempt.id(), 1);
+    }
+
+    private static Lock onKey(Attempt attempt, String key) {
+        return new Lock(attempt, 1, LockSet.ofKeys(LockSet.keyOf(0, Bytes.utf8(key))), List.of());
+    }
+
+    @Test
+    void grantsOnKeysShareASlotUntilEachHasEnded() {
+        GrantId first = lockKey(FIRST, "a");
+        GrantId second = lockKey(SECOND, "b");
+        reopen();
+
+        assertThat(lockKey(SECOND, "b")).isEqualTo(second);
+        assertThat(result(onKey(attempt(3, 0), "a"))).isInstanceOf(EntryResult.Locked.class);
+        verdict(new Finish(second));
+        assertThat(
+                        List.of(
+                                write("0:plain"),
+                                move(new ShardChange.Freeze(HOME, 1, 1)),
+                                result(new Lock(SECOND, 2, LockSet.of(SlotSet.of(0)), List.of()))))
+                .allMatch(EntryResult.Locked.class::isInstance);
+        assertThat(new LockedSlots(state.remembered()).slots()).isEqualTo(SlotSet.NONE);
+        verdict(new Finish(first));
+        write("0:after");
+
+        assertThat(state.writes).containsExactly("0:after");
+        assertThat(state.remembered()).isEmpty();
+    }
+
+    @Test
+    void aReadOfAWholeSlotWaitsForAllGrantsOnItsKeys() {
+        Bytes query = Bytes.utf8("0");
+        for (Attempt later : List.of(FIRST, attempt(2, 250))) {
+            long foundIndex = index;
+            GrantId grant = lockKey(later, "a");
+
+            assertThat(locks().holdsBack(query, foundIndex, Long.MAX_VALUE)).isTrue();
+            assertThat(locks().crowdedSlotOf(query, foundIndex)).hasValue(0);
+            assertThat(locks().crowdedSlotOf(query, index)).isEmpty();
+            verdict(new Finish(grant));
+            assertThat(locks().holdsBack(query, foundIndex, Long.MAX_VALUE)).isFalse();
+        }
+    }
+
+    @Test
+    void theSecondRoundOfAReadNoticesAWriteUnderAGrantOnKeys() {
+        write("0:before");
+        SlotQuery.Observe first = new SlotQuery.Observe(SlotSet.of(0), List.of());
+        SlotQuery second =
+                new SlotQuery.Confirm(
+                        List.of(
+                                SlotQuery.Observation.of(
+                                        first, locks().answer(first, index, _ -> true))));
+        assertThat(locks().answer(second, index, _ -> true).verdict()).isEqualTo(Verdict.DONE);
+
+        verdict(new Finish(lockKey(FIRST, "a"), 1, writes("0:a")));
+
+        assertThat(locks().answer(second, index, _ -> true).verdict()).isEqualTo(Verdict.LOST);
     }
 
     @Test
@@ -187,7 +250,7 @@ class TransactionRulesTest {
         assertThat(move(freeze)).isInstanceOf(EntryResult.Locked.class);
         verdict(new Close(List.of(FIRST.id())));
         move(freeze);
-        assertThat(result(new Lock(SECOND, 1, SlotSet.of(0), List.of())))
+        assertThat(result(new Lock(SECOND, 1, LockSet.of(SlotSet.of(0)), List.of())))
                 .isInstanceOf(EntryResult.Moved.class);
         var decisions = machine.resultsOf(HOME);
         move(new ShardChange.HandOver(HOME, 1, 1));
@@ -219,7 +282,7 @@ class TransactionRulesTest {
                 .isEqualTo(new EntryResult.Value(ShardAnswer.LATER.encode()));
         verdict(new Finish(grant));
         move(new ShardChange.Pause(1, LIMIT));
-        assertThat(result(new Lock(SECOND, 1, SlotSet.of(0), List.of())))
+        assertThat(result(new Lock(SECOND, 1, LockSet.of(SlotSet.of(0)), List.of())))
                 .isEqualTo(EntryResult.Moved.PAUSED);
     }
 
@@ -295,7 +358,7 @@ class TransactionRulesTest {
                 new Lock(
                         SECOND,
                         1,
-                        SlotSet.of(0),
+                        LockSet.of(SlotSet.of(0)),
                         List.of(new GroupQuery.Slots(new SlotQuery.KeptResult(name)).encode()));
         assertThat(TransactionAnswer.decode(answer(next).values().getFirst()).values())
                 .containsExactly(Bytes.utf8("kept"));

@@ -36,7 +36,7 @@ class LeaderDutiesTest {
     }
 
     private Grant grant(int readMillis) {
-        Grant grant = new Grant(1, 1, attempt(5, readMillis), 1, SlotSet.of(16));
+        Grant grant = new Grant(1, 1, attempt(5, readMillis), 1, LockSet.of(SlotSet.of(16)));
         table.apply(new LockEvent.Granted(grant));
         return grant;
     }
@@ -131,9 +131,13 @@ class LeaderDutiesTest {
                 new TreeMap<>(
                         Map.of(
                                 "a young one",
-                                new Lock(attempt(9, 0), 1, SlotSet.of(17), List.of()),
+                                new Lock(attempt(9, 0), 1, LockSet.of(SlotSet.of(17)), List.of()),
                                 "an old one",
-                                new Lock(attempt(1, 0), 1, SlotSet.of(16, 17), List.of())));
+                                new Lock(
+                                        attempt(1, 0),
+                                        1,
+                                        LockSet.of(SlotSet.of(16, 17)),
+                                        List.of())));
         List<String> seen = new ArrayList<>();
         LockGate.Listener<String> listener =
                 new LockGate.Listener<>() {
@@ -180,7 +184,12 @@ class LeaderDutiesTest {
         int refused = 0;
         for (TransactionEntry entry :
                 List.of(
-                        new Lock(attempt(1, 0), 1, SlotSet.of(1, 9), List.of(Bytes.utf8("q"))),
+                        new Lock(
+                                attempt(1, 0),
+                                1,
+                                LockSet.of(SlotSet.of(1, 9)),
+                                List.of(Bytes.utf8("q"))),
+                        new Lock(attempt(1, 0), 1, LockSet.ofKeys(7, 9L << 32 | 1), List.of()),
                         new Stage(id, 1, Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c")),
                         new Commit(attempt(1, 0), 7, List.of(part)),
                         part,
@@ -204,10 +213,12 @@ class LeaderDutiesTest {
     @Test
     void aSnapshotThatGivesWayWoundsOnlyTheLongHolder() {
         Grant old = grant(0);
-        table.apply(new LockEvent.Granted(new Grant(2, 2, attempt(6, 0), 1, SlotSet.of(17))));
+        table.apply(
+                new LockEvent.Granted(
+                        new Grant(2, 2, attempt(6, 0), 1, LockSet.of(SlotSet.of(17)))));
         LockGate<String> gate = new LockGate<>(table);
-        Lock snapshot = new Lock(attempt(1, 250), 1, SlotSet.ALL, List.of());
-        Lock young = new Lock(attempt(9, 0), 1, SlotSet.of(18), List.of());
+        Lock snapshot = new Lock(attempt(1, 250), 1, LockSet.of(SlotSet.ALL), List.of());
+        Lock young = new Lock(attempt(9, 0), 1, LockSet.of(SlotSet.of(18)), List.of());
         gate.enter(
                 "snapshot",
                 new LockGate.Need(snapshot.slots(), snapshot.attempt().age(), snapshot, null),

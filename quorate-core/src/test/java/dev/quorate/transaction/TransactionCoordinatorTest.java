@@ -45,7 +45,7 @@ class TransactionCoordinatorTest {
                         1,
                         readMillis,
                         slots[0],
-                        SlotSet.of(slots),
+                        LockSet.of(SlotSet.of(slots)),
                         List.of(),
                         port.nanos + 5_000_000_000L,
                         /* awaitsResult= */ false));
@@ -251,7 +251,7 @@ class TransactionCoordinatorTest {
                             1,
                             0,
                             16,
-                            SlotSet.of(16),
+                            LockSet.of(SlotSet.of(16)),
                             List.of(),
                             seconds * 1_000_000_000L,
                             /* awaitsResult= */ false));

@@ -18,6 +18,10 @@ final class CrossSlotMix {
     /// Two slots of one vShard, and one of each other.
     static final List<String> TAGS = Stream.of(0, 1, 16, 32, 48).map(CrossSlotMix::tag).toList();
 
+    /// Beginnings of keys in two slots. The first two share a lock if `n` follows.
+    static final List<String> IN_TWO_SLOTS =
+            List.of(tag(0) + 73_975, tag(0) + 101_482, tag(0), tag(16), tag(16) + 1, tag(16) + 2);
+
     /// `@` begins a key of any slot, `N` is a new number, `T` a time to live; `;` separates the
     /// commands of a transaction.
     private static final List<String> WRITES =
@@ -65,18 +69,30 @@ final class CrossSlotMix {
 
     private final Prng random;
     private final int database;
-    private final List<String> tags = new ArrayList<>(TAGS);
+    private final List<String> tags;
     private final List<String> writes;
     private long lastNumber = 100;
 
     /// @param database that clients have selected
+    /// @param tags the beginnings of keys
     /// @param allowed selects among the patterns of writes
-    CrossSlotMix(Prng random, int database, Predicate<String> allowed) {
+    CrossSlotMix(Prng random, int database, List<String> tags, Predicate<String> allowed) {
         writes = WRITES.stream().filter(allowed).toList();
         this.database = database;
         this.random = random;
-        Collections.shuffle(tags, random);
-        tags.subList(2 + random.nextInt(TAGS.size() - 1), TAGS.size()).clear();
+        this.tags = tags;
+    }
+
+    /// At least two of [#TAGS].
+    static List<String> someTags(Prng random) {
+        List<String> all = new ArrayList<>(TAGS);
+        Collections.shuffle(all, random);
+        return all.subList(0, 2 + random.nextInt(TAGS.size() - 1));
+    }
+
+    /// Whether a pattern can become a transaction across slots.
+    static boolean hasSeveralKeys(String pattern) {
+        return pattern.indexOf('@') != pattern.lastIndexOf('@');
     }
 
     private static String tag(int slot) {

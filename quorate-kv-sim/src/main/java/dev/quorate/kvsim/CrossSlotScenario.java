@@ -22,7 +22,9 @@ public enum CrossSlotScenario implements CountingScenario {
     /// No faults: every call must succeed.
     STORE_SLOTS_CALM,
     /// With or without faults, and some values are too large for a log entry.
-    STORE_LARGE;
+    STORE_LARGE,
+    /// With or without faults, on many keys in two slots. Two of them have the same hash.
+    STORE_KEYS;
 
     @Override
     public String label() {
@@ -32,8 +34,12 @@ public enum CrossSlotScenario implements CountingScenario {
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
         boolean isCalm =
-                this == STORE_LARGE ? cluster.random().chance(0.3) : this == STORE_SLOTS_CALM;
-        CrossSlotStore store = new CrossSlotStore(cluster, isCalm, this == STORE_LARGE);
+                switch (this) {
+                    case STORE_SLOTS -> false;
+                    case STORE_SLOTS_CALM -> true;
+                    case STORE_LARGE, STORE_KEYS -> cluster.random().chance(0.3);
+                };
+        CrossSlotStore store = new CrossSlotStore(cluster, isCalm, this);
         cluster.create(
                 store,
                 config(store.random),

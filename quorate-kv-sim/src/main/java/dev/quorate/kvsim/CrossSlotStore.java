@@ -49,9 +49,9 @@ final class CrossSlotStore extends SimProgram {
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
     private int unknown;
 
-    CrossSlotStore(SimCluster cluster, boolean isCalm, boolean hasLargeValues) {
+    CrossSlotStore(SimCluster cluster, boolean isCalm, CrossSlotScenario scenario) {
         super(cluster);
-        large = hasLargeValues ? new LargeValues(this) : null;
+        large = scenario == CrossSlotScenario.STORE_LARGE ? new LargeValues(this) : null;
         this.isCalm = isCalm;
         order = random.chance(0.75) ? CommandOrder.CONNECTION : CommandOrder.VSHARD;
         // commands without an order multiply the orders to search
@@ -60,7 +60,18 @@ final class CrossSlotStore extends SimProgram {
         messages = new MessageClients(this, this::connect, isCalm);
         bursts = new BurstClients(this, this::connect);
         pipelines = new PlainPipelines(this, this::connect);
-        mix = new CrossSlotMix(random, database, large == null ? _ -> true : large::allows);
+        mix =
+                scenario == CrossSlotScenario.STORE_KEYS
+                        ? new CrossSlotMix(
+                                random,
+                                database,
+                                CrossSlotMix.IN_TWO_SLOTS,
+                                CrossSlotMix::hasSeveralKeys)
+                        : new CrossSlotMix(
+                                random,
+                                database,
+                                CrossSlotMix.someTags(random),
+                                large == null ? _ -> true : large::allows);
         scripts = new ScriptClients(this, this::connect, isCalm);
         sizes =
                 new StoreMachine.Sizes(

@@ -17,6 +17,8 @@ public enum PlainPortScenario implements CountingScenario {
     /// Requests use very many keys: [WideRequests].
     STORE_WIDE,
 
+    /// Transactions use different keys of the same slots: [DisjointKeys].
+    STORE_APART,
     /// Data fills the disks: [FullDisks].
     FULL_DISKS;
 
@@ -33,6 +35,7 @@ public enum PlainPortScenario implements CountingScenario {
                     case STORE_EXPIRY -> new ExpiringPairs(cluster);
                     case STORE_GREEDY -> new GreedyClients(cluster);
                     case STORE_WIDE -> new WideRequests(cluster);
+                    case STORE_APART -> new DisjointKeys(cluster);
                     case FULL_DISKS -> new FullDisks(cluster);
                 };
         cluster.create(
@@ -40,7 +43,8 @@ public enum PlainPortScenario implements CountingScenario {
                 switch (this) {
                     case STORE_GREEDY, STORE_WIDE ->
                             CrossSlotScenario.STORE_LARGE.config(store.random);
-                    case STORE_DOUBT, STORE_EXPIRY -> StoreScenario.STORE_CALM.config(store.random);
+                    case STORE_DOUBT, STORE_EXPIRY, STORE_APART ->
+                            StoreScenario.STORE_CALM.config(store.random);
                     case FULL_DISKS -> ((FullDisks) store).config();
                 },
                 Faults.NONE,

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// total of every consistent state is zero.
 final class SimBank extends SimProgram {
     /// Two slots in each vShard.
-    static final List<String> ACCOUNTS =
+    private static final List<String> TAGS =
             CommandMix.VSHARDS.stream()
                     .flatMap(vshard ->
                             IntStream.iterate(0, n -> n + 1)
@@ -34,6 +34,10 @@ final class SimBank extends SimProgram {
                                                     .equals(vshard))
                                     .limit(2))
                     .toList();
+
+    /// Two in each slot.
+    static final List<String> ACCOUNTS =
+            TAGS.stream().flatMap(tag -> Stream.of(tag, "{" + tag + "}b")).toList();
 
     private record Call(StoreProcess process, RespChannel channel) {}
 
@@ -53,10 +57,10 @@ final class SimBank extends SimProgram {
                 "incrby " + random.pick(ACCOUNTS) + " " + amount);
     }
 
-    /// A transaction that locks the slots of two accounts, and leaves no key.
+    /// A transaction that takes locks in the slots of two accounts, and leaves no key.
     void touch() {
-        String one = "{" + random.pick(ACCOUNTS) + "}x";
-        String other = "{" + random.pick(ACCOUNTS) + "}x";
+        String one = "{" + random.pick(TAGS) + "}x";
+        String other = "{" + random.pick(TAGS) + "}x";
         send("incr " + one, "incr " + other, "del " + one, "del " + other);
     }
 

@@ -12,6 +12,8 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.storage.snapshot.SnapshotReader;
+import dev.quorate.transaction.KeyedQueries;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
@@ -21,7 +23,8 @@ import java.util.function.Function;
 
 /// The production state machine of the store, with its buffer and cache, on a [SimEngine]. Reports
 /// what it applies.
-class StoreMachine implements StoredMachine, TransactionalStateMachine, HeldViews.Holder {
+class StoreMachine
+        implements StoredMachine, TransactionalStateMachine, KeyedQueries, HeldViews.Holder {
     /// Sizes that are small enough for a few keys to overflow the buffers and to need many steps of
     /// clean-up.
     record Sizes(long bufferBytes, int sweepMax, int burstBytesMax) {
@@ -217,6 +220,11 @@ class StoreMachine implements StoredMachine, TransactionalStateMachine, HeldView
     @Override
     public SlotSet slotsOfQuery(Bytes query) {
         return store.slotsOfQuery(query);
+    }
+
+    @Override
+    public LockSet locksOfQuery(Bytes query) {
+        return store.locksOfQuery(query);
     }
 
     @Override

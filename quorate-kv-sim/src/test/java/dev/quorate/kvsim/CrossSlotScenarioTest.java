@@ -3,11 +3,14 @@ package dev.quorate.kvsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.Report;
+import dev.quorate.transaction.LockSet;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +54,15 @@ class CrossSlotScenarioTest {
         history.begin(call(RedisCall.Kind.WRITE, "mset", "a", "1", "b", "2"), Set.of());
         history.replied(history.begin(call(RedisCall.Kind.READ, "mget", "a", "b"), Set.of()), read);
         assertThat(history.check()).isEqualTo(verdict);
+    }
+
+    @Test
+    void twoKeysOfTheScenarioShareALock() {
+        assertThat(
+                        CrossSlotMix.IN_TWO_SLOTS.subList(0, 2).stream()
+                                .map(start -> LockSet.keyOf(0, Bytes.utf8(start + "n")))
+                                .distinct())
+                .hasSize(1);
     }
 
     private static RedisCall call(RedisCall.Kind kind, String... words) {

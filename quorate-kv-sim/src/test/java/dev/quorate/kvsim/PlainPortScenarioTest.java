@@ -35,6 +35,12 @@ class PlainPortScenarioTest {
     }
 
     @Test
+    void transactionsOnDifferentKeysDoNotWaitAndStarveNothing() {
+        assertThat(PlainPortScenario.STORE_APART.count(1, 2))
+                .containsKeys("pipelines", "transactions", "shared slots", "whole slots");
+    }
+
+    @Test
     void disksThatAreFullOfDataCanBeEmptied() {
         assertThat(PlainPortScenario.FULL_DISKS.count(2, 2)).containsKeys("EQUAL", "ONE_SMALL");
     }

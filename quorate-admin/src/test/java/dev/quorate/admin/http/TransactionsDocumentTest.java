@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.Grant;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.LockStatusCodec;
 import dev.quorate.transaction.TransactionStatus.Group;
 import dev.quorate.transaction.TransactionStatus.Holder;
@@ -27,7 +28,10 @@ class TransactionsDocumentTest {
     }
 
     private static Holder inDoubt(Attempt attempt, long nanos) {
-        return new Holder(new Grant(5, 100, attempt, 2, SlotSet.of(16, 17)), State.IN_DOUBT, nanos);
+        return new Holder(
+                new Grant(5, 100, attempt, 2, LockSet.of(SlotSet.of(16, 17))),
+                State.IN_DOUBT,
+                nanos);
     }
 
     @Test

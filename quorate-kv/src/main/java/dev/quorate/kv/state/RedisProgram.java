@@ -19,6 +19,7 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.service.WatchRequest;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.MalformedBytes;
@@ -134,6 +135,11 @@ public final class RedisProgram implements RowProgram {
     @Override
     public SlotSet slotsOfQuery(Bytes query) {
         return StepKeys.slotsOf(QueryCodec.decode(query));
+    }
+
+    @Override
+    public LockSet locksOfQuery(Bytes query) {
+        return StepKeys.locksOf(QueryCodec.decode(query));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.listener.request.CommandGroup;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
@@ -192,6 +193,34 @@ public final class StepKeys {
             case KvQuery.RunScript script -> named(script.call().slot());
             default -> slotsOf(of(query));
         };
+    }
+
+    /// The keys that a query reads; whole slots if it may read others than it names.
+    static LockSet locksOf(KvQuery query) {
+        Step step = new Step.Ask(query);
+        return locksOf(namesAllKeys(step) ? of(query) : List.of(), slotsOf(query));
+    }
+
+    /// Locks on some keys; or on whole slots, unless the keys have exactly these.
+    public static LockSet locksOf(List<Bytes> keys, SlotSet slots) {
+        LockSet locks =
+                LockSet.ofKeys(
+                        keys.stream().mapToLong(key -> LockSet.keyOf(slotOf(key), key)).toArray());
+        return locks.slots().equals(slots) ? locks : LockSet.of(slots);
+    }
+
+    /// Whether a step uses nothing in its slots but the keys that it names. Messages count as a
+    /// use: the lock on their slot keeps their order.
+    public static boolean namesAllKeys(Step step) {
+        for (Step command : commandsOf(step)) {
+            DataCall call = callOf(command);
+            if (command instanceof Step.Change(KvWrite.RunScript _)
+                    || command instanceof Step.Ask(KvQuery.RunScript _)
+                    || (call != null && isMessage(call))) {
+                return false;
+            }
+        }
+        return !hasPatterns(step);
     }
 
     private static SlotSet slotsOf(Step step) {

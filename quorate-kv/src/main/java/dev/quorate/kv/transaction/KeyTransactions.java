@@ -17,11 +17,14 @@ import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.node.transaction.TransactionJob.Mode;
 import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -230,10 +233,8 @@ public final class KeyTransactions {
             boolean isLarge,
             SlotSet undeclared,
             Duration time) {
-        SlotSet slots = undeclared;
         List<KeyRead> reads = new ArrayList<>();
         for (SlotRequest request : requests) {
-            slots = slots.union(request.slots());
             reads.addAll(isLarge ? List.of() : RequestReads.of(request.step()));
         }
         List<SlotBytes> firstReads = new ArrayList<>(reads.size());
@@ -263,7 +264,9 @@ public final class KeyTransactions {
                 new TransactionJob<>(
                         mode,
                         requests.getFirst().slot(),
-                        slots,
+                        mode == Mode.ALONE || !undeclared.isEmpty()
+                                ? LockSet.of(slotsOf(requests).union(undeclared))
+                                : locksOf(requests, reads),
                         firstReads,
                         WORKSPACE,
                         body,
@@ -274,6 +277,22 @@ public final class KeyTransactions {
                                         .map(one -> served(one, isLarge))
                                         .toList(),
                         /* awaitsResult= */ true));
+    }
+
+    /// @param reads one for each named key; none for a large request, which thus locks whole slots
+    private LockSet locksOf(List<SlotRequest> requests, List<KeyRead> reads) {
+        return ClusterFeature.KEY_LOCKS.isIn(clusterVersion.getAsInt())
+                        && requests.stream().map(SlotRequest::step).allMatch(StepKeys::namesAllKeys)
+                ? StepKeys.locksOf(
+                        reads.stream().map(read -> read.query().key()).toList(), slotsOf(requests))
+                : LockSet.of(slotsOf(requests));
+    }
+
+    private static SlotSet slotsOf(List<SlotRequest> requests) {
+        return SlotSet.of(
+                requests.stream()
+                        .flatMapToInt(one -> Arrays.stream(one.slots().toArray()))
+                        .toArray());
     }
 
     /// A large request counts without its size, for which it would have to be copied.

@@ -2,6 +2,7 @@ package dev.quorate.kv.transaction;
 
 import dev.quorate.kv.fetch.FetchedRows;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.CollectionStamps;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Rows;
@@ -20,8 +21,6 @@ import java.util.function.BiConsumer;
 ///
 /// They have the stamps of the entry that locked their slot, which stay unique without a commit.
 final class StagedElements {
-    private static final int STAMPS_OF_ENTRY = 1_024;
-
     private final SlotAccess access;
     private final AtomicInteger usedStamps;
     private final BiConsumer<Bytes, Bytes> atCommit;
@@ -37,13 +36,13 @@ final class StagedElements {
     /// Begins a collection.
     HeldKeys.Stage begin(int slot) {
         int number = usedStamps.getAndAdd(2);
-        if (number >= STAMPS_OF_ENTRY) {
+        if (number >= CollectionStamps.PER_ENTRY) {
             throw new LimitExceeded(
                     "ERR a transaction or script may copy at most "
-                            + STAMPS_OF_ENTRY / 2
+                            + CollectionStamps.PER_ENTRY / 2
                             + " large collections");
         }
-        long first = access.stampOf(slot) * STAMPS_OF_ENTRY + number;
+        long first = CollectionStamps.of(access.stampOf(slot), number);
         Bytes cleanUp = removal(slot, List.of(first, first + 1, Cell.indexStamp(first)));
         return new OneCollection(
                 slot / KeySlot.PER_VSHARD,

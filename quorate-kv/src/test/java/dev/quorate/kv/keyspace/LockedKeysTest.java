@@ -7,6 +7,7 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.state.TestMachine;
 import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.listener.resp.Reply;
@@ -15,6 +16,7 @@ import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.Grant;
 import dev.quorate.transaction.LockRows;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -54,7 +56,7 @@ class LockedKeysTest {
                         micros,
                         new Attempt(1, new NodeId(1), new Age(0, 0), new VShardId(0), 0, 0),
                         1,
-                        slots);
+                        LockSet.of(slots));
         group.at(micros);
         apply(
                 new TransactionStep(
@@ -97,6 +99,73 @@ class LockedKeysTest {
         assertThat(group.machine.tickAtMicros()).isEqualTo(EXPIRY);
         group.tick();
         assertThat(group.read(new KvQuery.Size())).isEqualTo(new Reply.Int(0));
+    }
+
+    private Grant lockKey(long index, Bytes key, long micros) {
+        Grant grant =
+                new Grant(
+                        index,
+                        micros,
+                        new Attempt(index, new NodeId(1), new Age(0, 0), new VShardId(0), 0, 0),
+                        1,
+                        LockSet.ofKeys(LockSet.keyOf(SLOT.first(), key)));
+        group.at(micros);
+        apply(
+                new TransactionStep(
+                        List.of(),
+                        micros,
+                        List.of(LockRows.of(grant)),
+                        SlotSet.NONE,
+                        SlotSet.NONE));
+        return grant;
+    }
+
+    private void release(Grant grant) {
+        StateMachine.Command next =
+                group.next(
+                        group.machine.transacting(
+                                new TransactionStep(
+                                        List.of(), EXPIRY, List.of(), SlotSet.NONE, SlotSet.NONE)));
+        group.machine.apply(
+                List.of(
+                        new StateMachine.Command(
+                                next.index(),
+                                next.stampMicros(),
+                                next.command(),
+                                null,
+                                List.of(LockRows.nameOf(grant)))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachKeyOfASlotExpiresAfterItsOwnRelease(boolean isRestored) {
+        Bytes second = Bytes.utf8("{a}second");
+        List.of(KEY, second, Bytes.utf8("{a}free")).forEach(this::set);
+        Grant first = lockKey(1, KEY, EXPIRY - 20);
+        Grant last = lockKey(2, second, EXPIRY - 10);
+        if (isRestored) {
+            restore();
+        }
+
+        group.at(EXPIRY + 10).tick();
+        assertThat(group.read(new KvQuery.Size())).isEqualTo(new Reply.Int(2));
+        release(first);
+        group.tick();
+        assertThat(group.read(new KvQuery.Size())).isEqualTo(new Reply.Int(1));
+        assertThat(group.read(new KvQuery.Get(second))).isEqualTo(new Reply.Bulk(second));
+        assertThat(group.machine.tickAtMicros()).isEqualTo(Long.MAX_VALUE);
+        release(last);
+        group.tick();
+
+        assertThat(group.read(new KvQuery.Size())).isEqualTo(new Reply.Int(0));
+    }
+
+    @Test
+    void aQueryWaitsOnlyForTheKeysThatItNames() {
+        assertThat(group.machine.locksOfQuery(QueryCodec.encode(new KvQuery.Get(KEY))))
+                .isEqualTo(LockSet.ofKeys(LockSet.keyOf(SLOT.first(), KEY)));
+        assertThat(group.machine.locksOfQuery(QueryCodec.encode(new KvQuery.Size())))
+                .isEqualTo(LockSet.of(SlotSet.ALL));
     }
 
     @Test

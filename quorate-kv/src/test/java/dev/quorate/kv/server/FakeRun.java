@@ -9,9 +9,11 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.transaction.RunDiscarded;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.node.transaction.Workspace;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -26,7 +28,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// One run of transactions on machines that nothing else uses meanwhile. Counts its cost.
@@ -36,6 +40,14 @@ public final class FakeRun implements SlotAccess {
 
     public long readBytes;
     public long committedBytes;
+
+    /// What the last job has declared, and the keys that bodies have used.
+    public LockSet declared = LockSet.NONE;
+
+    public final Set<String> usedKeys = new TreeSet<>();
+
+    /// Whether it behaves like a run with locks on keys, once its slots are locked.
+    public boolean holdsKeys;
 
     private final Function<VShardId, StateMachine> machines;
     private final Function<Bytes, Command> entries;
@@ -54,7 +66,8 @@ public final class FakeRun implements SlotAccess {
     public <W extends Workspace, R> List<R> run(
             List<TransactionJob<W, R>> jobs, boolean failsCommit) {
         for (TransactionJob<W, R> job : jobs) {
-            lock(job.slots());
+            declared = job.locks();
+            lock(declared.slots());
             read(job.firstReads());
         }
         roundTrips = 0;
@@ -136,7 +149,20 @@ public final class FakeRun implements SlotAccess {
     }
 
     @Override
+    public boolean holdsKeys() {
+        return holdsKeys;
+    }
+
+    @Override
+    public void lockKey(int slot, Bytes key) {
+        usedKeys.add(key.toUtf8());
+    }
+
+    @Override
     public void lock(SlotSet slots) {
+        if (holdsKeys) {
+            throw new RunDiscarded();
+        }
         for (SlotSet part : byGroup(slots.minus(held))) {
             long micros = apply(part.first(), List.of(), part, SlotSet.NONE);
             Arrays.stream(part.toArray()).forEach(slot -> stamps.put(slot, micros));
@@ -146,7 +172,9 @@ public final class FakeRun implements SlotAccess {
 
     @Override
     public long stampOf(int slot) {
-        lock(SlotSet.of(slot));
+        if (!held.contains(slot)) {
+            lock(SlotSet.of(slot));
+        }
         return stamps.getOrDefault(slot, 0L);
     }
 

@@ -1,9 +1,12 @@
 package dev.quorate.kv.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.fetch.RowWorkspace;
+import dev.quorate.kv.keyspace.CollectionStamps;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.FakeRun;
@@ -13,6 +16,7 @@ import dev.quorate.listener.client.CommandOrder;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.node.transaction.RunDiscarded;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -71,6 +75,37 @@ class KeyTransactionsTest {
                 .startsWith("[:7, :3, :53, -WRONGTYPE");
         assertThat(lastRun().roundTrips).isZero();
         assertThat(last("MGET a b")).isEqualTo("[7, 3]");
+    }
+
+    @Test
+    void onlyRequestsThatNameAllTheirKeysLockKeysAndOnlyFromVersion5() throws IOException {
+        last("MSET a 1 b 2");
+        assertThat(lastRun().declared.keys()).hasSize(2);
+        last("EVAL " + MOVE + " 2 a b c");
+        FakeRun script = lastRun();
+        assertThat(script.declared.isWhole()).isTrue();
+        assertThat(script.usedKeys).containsExactly("a", "b", "c");
+        last("MULTI", "MSET a 1 b 2", "PUBLISH c m", "EXEC");
+        assertThat(lastRun().declared.isWhole()).isTrue();
+        cluster.version(ClusterVersion.V4);
+        last("MSET a 1 b 2");
+        assertThat(lastRun().declared.isWhole()).isTrue();
+    }
+
+    @Test
+    void aGrantOnKeysHasTheStampsOfOneEntry() throws IOException {
+        last("MSET a 1 b 2");
+        FakeRun run = lastRun();
+        int slot = run.declared.slots().first();
+        run.holdsKeys = true;
+        RowWorkspace rows = new RowWorkspace(run, null);
+
+        for (int number = 0; number < CollectionStamps.PER_ENTRY; number += 2) {
+            assertThat(rows.newStamps(slot, 2))
+                    .isEqualTo(CollectionStamps.of(run.stampOf(slot), number));
+        }
+
+        assertThatThrownBy(() -> rows.newStamps(slot, 1)).isInstanceOf(RunDiscarded.class);
     }
 
     @Test

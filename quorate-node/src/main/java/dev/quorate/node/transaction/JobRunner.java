@@ -141,7 +141,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                         family,
                         readMillis,
                         request.firstSlot(),
-                        request.slots(),
+                        request.locks(),
                         request.firstReads(),
                         job.deadlineNanos,
                         request.awaitsResult()));

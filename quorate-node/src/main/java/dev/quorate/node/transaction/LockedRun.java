@@ -12,8 +12,9 @@ import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.CoordinatorEffect.Held;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.GrantId;
+import dev.quorate.transaction.LockIndex;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
-import dev.quorate.transaction.SlotIndex;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
@@ -40,9 +41,10 @@ final class LockedRun extends CachedAccess {
     private final long run;
     private final List<SubmittedJob<?, ?>> jobs;
     private final Consumer<CoordinatorInput> coordinator;
-    private final SlotIndex<Held> grants = new SlotIndex<>(Held::slots);
+    private final LockIndex<Held> grants = new LockIndex<>(Held::locks);
     private final List<CoordinatorInput.Result> results = new ArrayList<>();
     private SlotSet held = SlotSet.NONE;
+    private boolean holdsKeys;
     private int count;
     private boolean hasWrittenAhead;
     private volatile CompletableFuture<List<Held>> resumed = new CompletableFuture<>();
@@ -67,7 +69,7 @@ final class LockedRun extends CachedAccess {
         try {
             add(first);
             List<SlotBytes> writes = runBodies();
-            lock(slotsOf(writes));
+            enter(slotsOf(writes));
             coordinator.accept(
                     new CoordinatorInput.Ran(run, count, writes, results, latestMicros()));
         } catch (Throwable failure) {
@@ -123,6 +125,7 @@ final class LockedRun extends CachedAccess {
         for (Held grant : more) {
             grants.add(grant);
             held = held.union(grant.slots());
+            holdsKeys |= !grant.locks().isWhole();
             received(grant.queries(), grant.values(), grant.stampMicros());
         }
     }
@@ -148,6 +151,26 @@ final class LockedRun extends CachedAccess {
 
     @Override
     public void lock(SlotSet slots) {
+        if (holdsKeys) {
+            await(new CoordinatorInput.Extend(run, presentJob(), slots, List.of()));
+        }
+        enter(slots);
+    }
+
+    @Override
+    public boolean holdsKeys() {
+        return holdsKeys;
+    }
+
+    @Override
+    public void lockKey(int slot, Bytes key) {
+        if (holdsKeys && !grantOf(slot).locks().contains(LockSet.keyOf(slot, key))) {
+            lock(SlotSet.of(slot));
+        }
+    }
+
+    /// Ensures that there is a grant in each of these slots.
+    private void enter(SlotSet slots) {
         requireRunning();
         if (!held.containsAll(slots)) {
             extend(slots, List.of());
@@ -155,14 +178,16 @@ final class LockedRun extends CachedAccess {
     }
 
     private void extend(SlotSet slots, List<SlotBytes> reads) {
-        await(
-                new CoordinatorInput.Extend(
-                        run, jobs.get(Math.max(0, count - 1)).id, slots.minus(held), reads));
+        await(new CoordinatorInput.Extend(run, presentJob(), slots.minus(held), reads));
+    }
+
+    private long presentJob() {
+        return jobs.get(Math.max(0, count - 1)).id;
     }
 
     private Held grantOf(int slot) {
         SlotSet one = SlotSet.of(slot);
-        lock(one);
+        enter(one);
         return grants.holders(one).getFirst();
     }
 

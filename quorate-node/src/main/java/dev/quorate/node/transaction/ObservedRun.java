@@ -42,7 +42,7 @@ final class ObservedRun extends CachedAccess {
     /// Runs the job, and returns whether its result is valid.
     boolean run(SubmittedJob<?, ?> job) {
         try {
-            observe(job.request.slots(), job.request.firstReads());
+            observe(job.request.locks().slots(), job.request.firstReads());
             job.record(0, job.run(job.request.workspace().apply(this), gateway.boundary().code()));
             return !isDiscarded() && (requests == 1 || confirm());
         } catch (Throwable _) {

@@ -26,8 +26,18 @@ public interface SlotAccess {
     /// Asks one query without the cache: for data that need not fit in memory.
     Bytes readUncached(int slot, Bytes query);
 
-    /// Locks slots. Needed before a slot is written that was neither declared nor read.
+    /// Locks whole slots. Needed before a slot is written that was neither declared nor read. A run
+    /// that holds only keys is discarded, and its job runs again with whole slots.
     void lock(SlotSet slots);
+
+    /// Whether the run holds only some keys of its slots, so that others may use the rest.
+    default boolean holdsKeys() {
+        return false;
+    }
+
+    /// Needed before a key is read or written in a job that has declared keys. If it is not among
+    /// them, its slot is [locked][#lock].
+    default void lockKey(int slot, Bytes key) {}
 
     /// The log time at which a slot was locked. Slots that were locked by one entry share it; no
     /// other entry of their group has it.

@@ -1,6 +1,7 @@
 package dev.quorate.node.transaction;
 
 import dev.quorate.read.GroupQuery;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.types.RequestId;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction to run.
 ///
-/// @param firstSlot one of `slots`; its group decides
-/// @param slots locked before the body runs
+/// @param firstSlot one of the locked slots; its group decides
+/// @param locks taken before the body runs. Keys only for a workspace that calls
+///   [SlotAccess#lockKey], from cluster version 5 on
 /// @param firstReads queries of these slots whose replies come with the locks
 /// @param workspace creates the copy for a run. Jobs share a run only if they have the same
 ///   instance of this function, which must last as long as the node
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Mode mode,
         int firstSlot,
-        SlotSet slots,
+        LockSet locks,
         List<SlotBytes> firstReads,
         Function<SlotAccess, W> workspace,
         Function<W, R> body,
@@ -54,12 +56,12 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
     }
 
     public TransactionJob {
-        if (!slots.contains(firstSlot)) {
-            throw new IllegalArgumentException("slot " + firstSlot + " is not among " + slots);
+        if (!locks.slots().contains(firstSlot)) {
+            throw new IllegalArgumentException("slot " + firstSlot + " is not among " + locks);
         }
     }
 
-    /// A job with a fixed deadline that counts as one request to its first slot.
+    /// A job with whole slots and a fixed deadline that counts as one request to its first slot.
     public TransactionJob(
             Mode mode,
             int firstSlot,
@@ -71,7 +73,7 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         this(
                 mode,
                 firstSlot,
-                slots,
+                LockSet.of(slots),
                 firstReads,
                 workspace,
                 body,

@@ -140,7 +140,10 @@ public final class FetchedRows implements RowSource {
 
     private void ask(List<KeyRead> reads, BiConsumer<RowQuery.Key, Bytes> receiver) {
         List<SlotBytes> queries = new ArrayList<>(reads.size());
-        reads.forEach(read -> queries.add(read.encoded()));
+        for (KeyRead read : reads) {
+            access.lockKey(read.query().slot(), read.query().key());
+            queries.add(read.encoded());
+        }
         List<Bytes> replies = reads.isEmpty() ? List.of() : access.read(queries);
         for (int i = 0; i < replies.size(); i++) {
             receiver.accept(reads.get(i).query(), replies.get(i));

@@ -1,6 +1,7 @@
 package dev.quorate.kv.fetch;
 
 import dev.quorate.kv.engine.ScratchEngine;
+import dev.quorate.kv.keyspace.CollectionStamps;
 import dev.quorate.kv.keyspace.HeldKeys;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -12,7 +13,9 @@ import dev.quorate.service.Change;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ public final class RowWorkspace implements Workspace {
     private final ScratchEngine copy;
     private final KeyChanges changes = new KeyChanges();
     private final List<Report> reports = new ArrayList<>();
+    private final Map<Integer, Integer> stampsByVShard = new HashMap<>();
     private int savedReports;
     private boolean hasUnsaved;
     private long stampMicros;
@@ -119,9 +123,26 @@ public final class RowWorkspace implements Workspace {
         return commands;
     }
 
+    /// The first of some consecutive stamps for a new collection.
+    public long newStamps(int slot, int count) {
+        long stamp = access.holdsKeys() ? stampsOfGrant(slot, count) : stampsOfSlot(slot, count);
+        stored.addCollection(slot, stamp, count, /* isStored= */ false);
+        return stamp;
+    }
+
+    /// Others may use the slot at the same time, but not the entry that has locked the keys (rule
+    /// L6).
+    private long stampsOfGrant(int slot, int count) {
+        int used = stampsByVShard.merge(slot / KeySlot.PER_VSHARD, count, Integer::sum);
+        if (used > CollectionStamps.PER_ENTRY) {
+            access.lock(SlotSet.of(slot)); // discards the run
+        }
+        return CollectionStamps.of(access.stampOf(slot), used - count);
+    }
+
     /// The highest bit separates these stamps from those of log entries. The time lies between the
     /// slot's lock and its release, so no other transaction has it for this slot.
-    public long newStamps(int slot, int count) {
+    private long stampsOfSlot(int slot, int count) {
 
         if (stampMicros <= access.stampOf(slot) || usedStamps + count > STAMPS) {
             stampMicros = access.nextMicros();
@@ -132,7 +153,6 @@ public final class RowWorkspace implements Workspace {
                         + (stampMicros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * STAMPS
                         + usedStamps;
         usedStamps += count;
-        stored.addCollection(slot, stamp, count, /* isStored= */ false);
         return stamp;
     }
 }

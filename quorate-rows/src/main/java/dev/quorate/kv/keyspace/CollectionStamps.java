@@ -3,30 +3,37 @@ package dev.quorate.kv.keyspace;
 /// Stamps of new collections: the log time of the entry that creates one, and a number, because a
 /// transaction may create several. Unique in a vShard, also after a move to another group. One lane
 /// owns it.
-final class CollectionStamps {
-    /// Room for the numbers of the collections that one entry creates.
-    private static final int SHIFT = 10;
+public final class CollectionStamps {
+    /// The number of stamps that one entry has.
+    public static final int PER_ENTRY = 1_024;
 
     // log time of the latest entry that has created a collection, and the number of its stamps
     private long createdMicros;
     private int created;
+
+    CollectionStamps() {}
+
+    /// One of the stamps of the entry with this log time. Those of a `Lock` belong to its grant.
+    public static long of(long entryMicros, int number) {
+        return entryMicros * PER_ENTRY + number;
+    }
 
     /// The first of some consecutive stamps.
     ///
     /// @throws LimitExceeded if there are too many
     long next(long micros, int count, Semantics semantics) {
         int first = micros == createdMicros ? created : 0;
-        if (first + count > 1 << SHIFT) {
+        if (first + count > PER_ENTRY) {
             throw semantics.createsAnyCollections()
                     ? LimitExceeded.ofWideRequest()
                     : new LimitExceeded(
                             "ERR a transaction or script may create at most "
-                                    + (1 << SHIFT)
+                                    + PER_ENTRY
                                     + " collections; sorted sets count twice");
         }
         createdMicros = micros;
         created = first + count;
-        return (micros << SHIFT) + first;
+        return of(micros, first);
     }
 
     /// The same entry is applied again, and must create the same stamps.

@@ -113,7 +113,7 @@ public final class EntityRows {
     }
 
     private boolean isFree(int slot) {
-        return !writable.isClosed(slot) && !keys.locks().slots().contains(slot);
+        return !writable.isClosed(slot) && !keys.locks().isLocked(slot);
     }
 
     /// See [Keyspace#replaced].

@@ -1,12 +1,12 @@
 package dev.quorate.kv.keyspace;
 
-import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +26,9 @@ final class ExpiryIndex {
 
     private boolean inexact;
 
-    private LockedSlots locks = new LockedSlots(List.of());
+    private HeldLocks locks = new HeldLocks(List.of());
 
-    /// By locked slot, the first expiry that a sweep has passed over.
+    /// By slot, the first expiry of a locked key that a sweep has passed over.
     private final Map<Integer, Long> postponedMicros = new TreeMap<>();
 
     ExpiryIndex(Engine engine, Rows rows) {
@@ -42,7 +42,7 @@ final class ExpiryIndex {
     void load(List<Remembered> results) {
         firstMicros = seekExpiry(0);
         received.begin(results, firstMicros);
-        locks = new LockedSlots(results);
+        locks = new HeldLocks(results);
         postponedMicros.clear();
         inexact = false;
     }
@@ -98,27 +98,25 @@ final class ExpiryIndex {
     /// Whether the key of a row is locked (rule R26). Sweeps then continue behind it, so it asks
     /// for no further tick until its lock ends.
     private boolean postpones(Bytes row) {
-        if (locks.slots().isEmpty()) {
-            return false;
-        }
-        int slot = KeySlot.of(Rows.keyOf(row).toByteArray());
-        boolean isLocked = locks.slots().contains(slot);
+        Bytes key = Rows.keyOf(row);
+        boolean isLocked = locks.sinceMicros(key) != Long.MAX_VALUE;
         if (isLocked) {
-            postponedMicros.merge(slot, Rows.expiryOf(row), Math::min);
+            postponedMicros.merge(KeySlot.of(key.toByteArray()), Rows.expiryOf(row), Math::min);
         }
         return isLocked;
     }
 
-    LockedSlots locks() {
+    HeldLocks locks() {
         return locks;
     }
 
-    /// Stops and resumes the expiry of slots.
-    void follow(TransactionStep step, long stampMicros) {
-        locks.apply(step, stampMicros);
+    /// Stops and resumes the expiry of keys. The next sweep postpones those again that another
+    /// grant holds.
+    void follow(TransactionStep step, List<Bytes> forgotten, long stampMicros) {
+        SlotSet released = locks.apply(step, forgotten, stampMicros);
         for (var all = postponedMicros.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Integer, Long> postponed = all.next();
-            if (step.unlocked().contains(postponed.getKey())) {
+            if (released.contains(postponed.getKey())) {
                 firstMicros = Math.min(firstMicros, postponed.getValue());
                 inexact = true;
                 all.remove();

@@ -1,6 +1,5 @@
 package dev.quorate.kv.keyspace;
 
-import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.engine.Engine;
@@ -8,7 +7,6 @@ import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -197,23 +195,21 @@ public final class Keyspace {
                 : held.isLive(key, cell, changed.containsKey(key));
     }
 
-    /// The time by which a key expires: it stands still while its slot is locked (rule R26).
+    /// The time by which a key expires: it stands still while it is locked (rule R26).
     public long timeOf(Bytes key, long micros) {
 
-        return locks().slots().isEmpty()
-                ? micros
-                : Math.min(micros, locks().sinceMicros(KeySlot.of(key.toByteArray())));
+        return Math.min(micros, locks().sinceMicros(key));
     }
 
-    /// The slots that transactions hold.
-    public LockedSlots locks() {
+    /// The slots and keys that transactions hold.
+    public HeldLocks locks() {
         return expiries.locks();
     }
 
     /// Keeps the rows and follows the locks of the present entry, after its writes.
-    public void transacted(TransactionStep step) {
+    public void transacted(TransactionStep step, List<Bytes> forgotten) {
         step.keep().forEach(row -> kept.remember(row.name(), row.result()));
-        expiries.follow(step, entryMicros);
+        expiries.follow(step, forgotten, entryMicros);
     }
 
     public void put(Bytes key, Cell cell) {

@@ -30,6 +30,9 @@ import dev.quorate.read.GroupQuery;
 import dev.quorate.read.HeldViews;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.storage.Disk;
+import dev.quorate.storage.snapshot.SnapshotReader;
+import dev.quorate.transaction.KeyedQueries;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -49,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// Time comes from the log (rule R14): a key expires when an entry stamped at or after its expiry
 /// time is applied. Expired keys are removed before the entry takes effect, so the result does not
 /// depend on how entries are split into batches.
-public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
+public class RowMachine implements TransactionalStateMachine, KeyedQueries, HeldViews.Holder {
     /// Most expired keys that one entry removes; later entries remove the rest.
     public static final int SWEEP_MAX = 1_000;
 
@@ -287,7 +290,7 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
                 RowWrites.apply(rows, keys, changes);
             }
         }
-        keys.transacted(step);
+        keys.transacted(step, entry.forget());
     }
 
     private Bytes execute(Command command) {
@@ -396,15 +399,20 @@ public class RowMachine implements TransactionalStateMachine, HeldViews.Holder {
 
     @Override
     public SlotSet slotsOfQuery(Bytes query) {
+        return locksOfQuery(query).slots();
+    }
+
+    @Override
+    public LockSet locksOfQuery(Bytes query) {
         try {
             BytesReader rows = RowQuery.body(query);
             if (rows != null) {
-                return SlotSet.of(RowWrites.slotOf(rows));
+                return LockSet.of(SlotSet.of(RowWrites.slotOf(rows)));
             }
             RowProgram program = ExportRequest.isOne(query) ? null : programOf(query);
-            return program == null ? SlotSet.NONE : program.slotsOfQuery(query);
+            return program == null ? LockSet.NONE : program.locksOfQuery(query);
         } catch (MalformedBytes _) {
-            return SlotSet.NONE;
+            return LockSet.NONE;
         }
     }
 

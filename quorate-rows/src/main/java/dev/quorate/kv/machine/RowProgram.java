@@ -2,6 +2,7 @@ package dev.quorate.kv.machine;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -33,6 +34,11 @@ public interface RowProgram {
     SlotSet slotsOf(Bytes command);
 
     SlotSet slotsOfQuery(Bytes query);
+
+    /// See [dev.quorate.transaction.KeyedQueries].
+    default LockSet locksOfQuery(Bytes query) {
+        return LockSet.of(slotsOfQuery(query));
+    }
 
     default List<VShardId> vshardsOf(Bytes command) {
         return slotsOf(command).vshards();

@@ -1,16 +1,17 @@
 package dev.quorate.kv.transfer;
 
-import dev.quorate.api.LockedSlots;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.backup.RowChange;
+import dev.quorate.kv.keyspace.HeldLocks;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RowObserver;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.shard.ShardRow;
+import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.SlotSet;
@@ -61,6 +62,7 @@ public final class ChangeRecording implements RowObserver {
     private long stampMicros;
     private long openMicros;
     private int entryRows;
+    private boolean releasesKeys;
     private @Nullable Writing writing;
 
     /// The writes of a transaction's step.
@@ -182,7 +184,8 @@ public final class ChangeRecording implements RowObserver {
     /// The following rows are written by this command.
     ///
     /// @param locks as they are before it
-    public void next(Command command, LockedSlots locks) {
+    public void next(Command command, HeldLocks locks) {
+        releasesKeys = command.forget().stream().anyMatch(LockRows::isGrantOnKeys);
         stampMicros = command.stampMicros();
         openMicros = Math.min(stampMicros, locks.oldestMicros());
         entryRows = 0;
@@ -201,7 +204,7 @@ public final class ChangeRecording implements RowObserver {
                 Objects.requireNonNull(ahead.remove(slot)).forEach(row -> rows.add(row.at(micros)));
             }
         }
-        boolean isAhead = step.unlocked().isEmpty() && !step.writes().isEmpty();
+        boolean isAhead = !releasesKeys && step.unlocked().isEmpty() && !step.writes().isEmpty();
         SlotSet staged = isAhead ? slotsOf.apply(step.writes().getFirst()) : SlotSet.NONE;
         writing =
                 new Writing(

@@ -217,6 +217,7 @@ public final class Invariants {
                     NodeInput.ShardCopied _,
                     NodeInput.Inspected _,
                     NodeInput.LocksChanged _,
+                    NodeInput.SlotCrowded _,
                     NodeInput.Transact _,
                     NodeInput.LoadMeasured _,
                     NodeInput.SnapshotTaken _,

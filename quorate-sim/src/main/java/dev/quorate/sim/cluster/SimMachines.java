@@ -15,6 +15,9 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
+import dev.quorate.storage.snapshot.SnapshotReader;
+import dev.quorate.transaction.KeyedQueries;
+import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
@@ -295,7 +298,7 @@ final class SimMachines implements StateMachineFactory {
 
     /// The same with transactions.
     private class OpenedForTransactions extends OpenedShards
-            implements TransactionalStateMachine, MaskedReader {
+            implements KeyedQueries, TransactionalStateMachine, MaskedReader {
         private final TransactionalStateMachine able;
 
         OpenedForTransactions(
@@ -312,6 +315,13 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public SlotSet slotsOfQuery(Bytes query) {
             return able.slotsOfQuery(query);
+        }
+
+        @Override
+        public LockSet locksOfQuery(Bytes query) {
+            return able instanceof KeyedQueries keyed
+                    ? keyed.locksOfQuery(query)
+                    : LockSet.of(slotsOfQuery(query));
         }
 
         @Override

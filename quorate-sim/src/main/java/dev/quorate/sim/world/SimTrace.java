@@ -170,6 +170,7 @@ public final class SimTrace {
             case NodeInput.ShardCopied copied ->
                     copied.vshard().value() * 313L + copied.piece().hashCode();
             case NodeInput.LoadMeasured(var load) -> load.hashCode();
+            case NodeInput.SlotCrowded crowded -> 599 + crowded.slot();
             case NodeInput.LocksChanged change -> 601 + change.events().size();
             case NodeInput.Transact _ -> 607;
             case NodeInput.Inspected inspected ->

@@ -180,7 +180,7 @@ public final class MachineLocks {
             // nothing that the query reads has changed or expired since such a grant began
             boolean coversIt = read.slots().size() == 1 && grant.locks().covers(read);
             boolean waits =
-                    isScan || coversIt
+                    (isScan || coversIt)
                             ? grant.attempt().writes() && grant.index() <= foundIndex
                             : grant.attempt().writes() || !grant.locks().isWhole();
             if (waits && grant.stampMicros() <= closedMicros) {

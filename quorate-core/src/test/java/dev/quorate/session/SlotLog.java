@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// colon.
 public final class SlotLog implements TransactionalStateMachine {
     final List<String> writes = new ArrayList<>();
+    SlotSet named = SlotSet.NONE;
     long timerMicros = Long.MAX_VALUE;
     private final Map<Bytes, Bytes> kept = new LinkedHashMap<>();
 
@@ -28,6 +29,7 @@ public final class SlotLog implements TransactionalStateMachine {
                 TransactionStep step = TransactionStep.read(new BytesReader(command.command()));
                 step.writes()
                         .forEach(write -> writes.add(write.toUtf8() + "@" + step.timeMicros()));
+                named = named.union(step.locked()).union(step.unlocked());
                 step.keep().forEach(row -> kept.put(row.name(), row.result()));
             } else if (!command.command().isEmpty()) {
                 writes.add(command.command().toUtf8());

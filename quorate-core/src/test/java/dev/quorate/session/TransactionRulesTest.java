@@ -148,6 +148,7 @@ class TransactionRulesTest {
                                 result(new Lock(SECOND, 2, LockSet.of(SlotSet.of(0)), List.of()))))
                 .allMatch(EntryResult.Locked.class::isInstance);
         assertThat(new LockedSlots(state.remembered()).slots()).isEqualTo(SlotSet.NONE);
+        assertThat(state.named).as("slots in steps").isEqualTo(SlotSet.NONE);
         verdict(new Finish(first));
         write("0:after");
 

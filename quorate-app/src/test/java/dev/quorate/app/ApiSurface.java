@@ -72,6 +72,7 @@ final class ApiSurface {
                     "node.SteppedNode",
                     "node.coordination.Appliers",
                     "node.coordination.CoordinatorLoop",
+                    "query.LastWrites",
                     "service.ChangedByLoad",
                     "service.DataVersion",
                     "service.GrowthQuery",

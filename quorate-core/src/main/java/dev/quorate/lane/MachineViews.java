@@ -61,7 +61,8 @@ final class MachineViews {
                 takers.put(by, nowMicros);
                 yield new BytesWriter().i32(takers.size()).finish();
             }
-            case ViewRequest.Lend _ -> throw new IllegalArgumentException("see lend()");
+            case ViewRequest.Lend _, ViewRequest.LastChange _ ->
+                    throw new IllegalArgumentException("not a request of a snapshot");
             case ViewRequest.ReadLocked read -> readLocked(read, context);
             case ViewRequest.Read read -> {
                 View view = views.use(KIND, read.snapshot());

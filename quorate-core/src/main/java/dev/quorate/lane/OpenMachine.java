@@ -10,9 +10,11 @@ import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeEffect.Open;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
+import dev.quorate.query.LastWrites;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.read.HeldViews;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionedMachine;
@@ -318,6 +320,15 @@ final class OpenMachine {
                     sessions.shards().isReadable(List.of(vshard), query::isFirstOwner));
         }
         return VShardSet.of(mask);
+    }
+
+    /// An index after which the data has neither changed nor moved (rule Q13).
+    long lastChange(ViewRequest.LastChange asked) {
+        return machine instanceof LastWrites.Source source
+                ? Math.max(
+                        sessions.lastMoveIndex(),
+                        source.lastWrites().upperBound(asked.tables(), asked.vshards()))
+                : applied.index();
     }
 
     /// Closes the machine, after its views.

@@ -19,6 +19,7 @@ import dev.quorate.transaction.GrantId;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
 import dev.quorate.types.VShardSet;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class QueryRunner {
 
     private static final long REPEAT_NANOS = 1_000_000;
+    private static final String NO_TRANSACTIONS =
+            "its state machine is no TransactionalStateMachine";
 
     private final Completions completions;
 
@@ -168,6 +171,7 @@ final class QueryRunner {
                 case ViewRequest.Lend(long ticket) -> {
                     return lend(node.borrowers.find(ticket), state);
                 }
+                case ViewRequest.LastChange asked -> answerLastChange(asked, state);
                 case ViewRequest view -> post(state, open.views().answer(view, context));
                 case GroupQuery.Slots(SlotQuery slots) -> answerTransaction(slots, state);
                 case GroupQuery.BackupFormats _ -> post(state, open.exports().formats());
@@ -258,13 +262,7 @@ final class QueryRunner {
                 borrower.snapshot() != 0
                         ? borrower.vshards()
                         : open.readable(borrower.vshards(), query);
-        MachineLocks locks = open.locks();
-        boolean isLocked =
-                locks != null
-                        && ((locks.hasEvents() && query.closedMicros() > 0)
-                                || locks.holdsBack(
-                                        mask, query.appliedIndex(), query.closedMicros()));
-        if (isLocked || open.isReplaying()) {
+        if (mustWait(query, mask, open)) {
             return false;
         }
         if (mask.isEmpty() || open.views().lend(borrower, mask, state)) {
@@ -273,13 +271,44 @@ final class QueryRunner {
                     new NodeInput.Answered(
                             query.requestId(),
                             query.group(),
-                            mask.bits(),
+                            mask.isEmpty() ? Bytes.EMPTY : settlementOf(mask, open),
                             open.applied(),
                             open.appliedMicros()));
         } else {
             refuse(query, Code.NOT_LEADER, "this replica does not have the view of the snapshot");
         }
         return true;
+    }
+
+    /// A later grant than those that the view has waited for may have committed as well (rule Q14).
+    private static Bytes settlementOf(VShardSet mask, OpenMachine open) {
+        MachineLocks locks = open.locks();
+        boolean isSettled =
+                locks != null
+                        && !open.isUnfinished()
+                        && !locks.holdsBack(mask, Long.MAX_VALUE, Long.MAX_VALUE);
+        return isSettled ? ViewRequest.Lend.SETTLED : ViewRequest.Lend.UNSETTLED;
+    }
+
+    private void answerLastChange(ViewRequest.LastChange asked, LaneState state) {
+        OpenMachine open = state.open();
+        if (open.locks() == null) {
+            refuse(state.query(), Code.UNSUPPORTED, NO_TRANSACTIONS);
+        } else if (open.isUnfinished() || mustWait(state.query(), asked.vshards(), open)) {
+            throw new NotYet();
+        } else {
+            post(state, new BytesWriter().i64(open.lastChange(asked)).finish());
+        }
+    }
+
+    private static boolean mustWait(Query query, VShardSet mask, OpenMachine open) {
+        MachineLocks locks = open.locks();
+        boolean isLocked =
+                locks != null
+                        && ((locks.hasEvents() && query.closedMicros() > 0)
+                                || locks.holdsBack(
+                                        mask, query.appliedIndex(), query.closedMicros()));
+        return isLocked || open.isReplaying();
     }
 
     /// While the disk is full, the table may have ended a grant whose writes the machine lacks.
@@ -292,7 +321,7 @@ final class QueryRunner {
         Query query = state.query();
         MachineLocks locks = state.open().locks();
         if (locks == null) {
-            refuse(query, Code.UNSUPPORTED, "its state machine is no TransactionalStateMachine");
+            refuse(query, Code.UNSUPPORTED, NO_TRANSACTIONS);
             return;
         }
         if (state.open().isUnfinished()) {

@@ -53,6 +53,7 @@ public final class SessionedMachine {
     private @Nullable MachineLocks locks;
     private List<Bytes> forget = new ArrayList<>();
     private long appliedIndex;
+    private long movedIndex;
 
     // the entries of the current call, the number of those taken, and the results so far
     private List<Entry> entries = List.of();
@@ -113,6 +114,12 @@ public final class SessionedMachine {
     /// The vShards that have moved or are moving.
     public ShardTable shards() {
         return shards;
+    }
+
+    /// An index after which no step of a move or restore has had an effect, and after which this
+    /// instance has applied every entry itself.
+    public long lastMoveIndex() {
+        return Math.max(appliedIndex, movedIndex);
     }
 
     /// The results of session writes to a vShard.
@@ -325,6 +332,7 @@ public final class SessionedMachine {
             batch.answer(decision.answer().encode());
             return;
         }
+        movedIndex = entry.index();
         Bytes command =
                 switch (decision.work()) {
                     case NONE -> Bytes.EMPTY;

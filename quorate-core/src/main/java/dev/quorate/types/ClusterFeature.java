@@ -64,6 +64,8 @@ public enum ClusterFeature {
     PAGED_SEARCHES(ClusterVersion.V5),
     /// Calendar periods in expressions of queries.
     CALENDAR_PERIODS(ClusterVersion.V5),
+    /// Views that are validated as one cut, in place of locks.
+    VALIDATED_CUTS(ClusterVersion.V5),
     /// Rows of corrected Redis commands, which backups and archives may contain.
     CORRECTED_ROWS(ClusterVersion.V5),
     /// Redis writes that name the largest reply for which their client has memory.

@@ -8,6 +8,9 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.Prefixes;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +40,13 @@ class GroupQueryTest {
                 new GroupQuery.Export(new ExportRequest.End(7)),
                 prefix(0xFD, "backup").i32(10).u8(0xFE).u8(3).i64(7));
         check(new GroupQuery.LockStatus(), prefix(0xFD, "locks"));
+    }
+
+    @Test
+    void theValidationOfAViewHasTheBytesOfClusterVersionFive() {
+        check(
+                new ViewRequest.LastChange(VShardSet.of(List.of(new VShardId(2))), List.of("t")),
+                prefix(0xFD, "view").u8(7).i32(1).u8(4).i32(1).text("t"));
     }
 
     /// The reactor decodes what peers send, so no payload may throw.

@@ -314,6 +314,7 @@ class EntityMachineTest {
                         ClientNode.Versions.ALL,
                         _ -> null,
                         () -> version,
+                        List::of,
                         UserCode.UNREPORTED);
         return new TransactionCalls(node)
                 .run(

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.VShardMove;
 import dev.quorate.node.Exchange;
 import dev.quorate.node.Job;
 import dev.quorate.node.Queries;
@@ -14,6 +15,7 @@ import dev.quorate.query.Gathered;
 import dev.quorate.query.Receipt;
 import dev.quorate.sim.Prng;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
@@ -29,8 +31,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Writes unique items, reads them with every kind of query, and checks each result: every item at
 /// most once, and every acknowledged one unless its vShard is reported as missing.
@@ -57,8 +61,12 @@ final class QueryClients {
     /// The other item of each transaction.
     private final Map<Long, Long> partners = new HashMap<>();
 
+    /// For each item, how many were acknowledged when its write began.
+    private final Map<Long, Integer> acknowledgedBefore = new HashMap<>();
+
     private Seen last = new Seen(List.of(), Receipt.NONE);
     private long lastNumber;
+    private @Nullable StoreProcess racing;
 
     private record Seen(List<Long> items, Receipt receipt) {}
 
@@ -70,14 +78,11 @@ final class QueryClients {
         Receipt receipt = Receipt.NONE;
 
         Reading(StoreProcess process) {
-            vshards =
-                    random.chance(0.03)
-                            ? VShardSet.ALL
-                            : VShardSet.of(
-                                    VShardId.all()
-                                            .subList(
-                                                    random.chance(0.8) ? 0 : random.nextInt(4),
-                                                    4 + random.nextInt(5)));
+            this(process, anyVShards());
+        }
+
+        Reading(StoreProcess process, VShardSet vshards) {
+            this.vshards = vshards;
             Duration deadline =
                     Duration.ofMillis(mustSucceed ? 30_000 : random.pick(List.of(50, 400, 1_700)));
             all =
@@ -114,13 +119,41 @@ final class QueryClients {
             last = new Seen(items, receipt);
         }
 
-        void checkOneMoment(List<Long> items) {
-            check(items, VShardSet.NONE);
+        /// The items of the tables must be a prefix of a serial order that respects real time.
+        void checkOneMoment(List<Long> found, List<String> tables) {
+            check(found, VShardSet.NONE);
+            List<Long> items = inTables(found, tables);
             List<Long> others = items.stream().map(partners::get).filter(Objects::nonNull).toList();
             require(
                     items.containsAll(ViewedListMachine.within(others, vshards)),
                     "a transaction is seen in part");
+            int earlier =
+                    items.stream()
+                            .mapToInt(item -> acknowledgedBefore.getOrDefault(item, 0))
+                            .max()
+                            .orElse(0);
+            require(
+                    items.containsAll(
+                            ViewedListMachine.within(
+                                    inTables(acknowledged.subList(0, earlier), tables), vshards)),
+                    "a write is seen without one that was acknowledged before it began");
         }
+    }
+
+    private static List<Long> inTables(List<Long> items, List<String> tables) {
+        return items.stream()
+                .filter(item -> tables.contains(TrackedListMachine.tableOf(item / KeySlot.COUNT)))
+                .toList();
+    }
+
+    private VShardSet anyVShards() {
+        return random.chance(0.03)
+                ? VShardSet.ALL
+                : VShardSet.of(
+                        VShardId.all()
+                                .subList(
+                                        random.chance(0.8) ? 0 : random.nextInt(4),
+                                        4 + random.nextInt(5)));
     }
 
     QueryClients(SimQueries program, boolean mustSucceed) {
@@ -171,14 +204,103 @@ final class QueryClients {
         }
     }
 
+    /// Runs a chain of writes while one node gets no request for views, and starts cuts before and
+    /// within it. Each write begins when the previous one is acknowledged. One chain runs at a
+    /// time.
+    void raceWithCuts() {
+        if (racing != null && racing.isUp()) {
+            return;
+        }
+        start(
+                "chain",
+                process -> {
+                    racing = process;
+                    Runnable release = program.holdFramesFor(random.pick(program.nodes()));
+                    try {
+                        race(process);
+                    } finally {
+                        release.run();
+                        racing = null;
+                    }
+                });
+    }
+
+    private void race(StoreProcess process) {
+        readCut();
+        readCut();
+        process.sleep(random.nextLong(10_000_000));
+        if (random.chance(0.25)) {
+            int position = random.nextInt(KEYS.size());
+            move(process, KeySlot.vshardOf(utf8(KEYS.get(position))));
+            append(process, KEYS.get(position));
+        }
+        double transactionChance = random.pick(List.of(0.0, 0.7, 0.7));
+        for (int left = 1 + random.nextInt(4); left > 0; left--) {
+            if (random.chance(transactionChance)) {
+                transact(process);
+                readCut();
+            } else {
+                append(process);
+            }
+        }
+    }
+
+    /// Moves a vShard, and waits a while for that.
+    private void move(StoreProcess process, VShardId vshard) {
+        Supplier<GroupId> owner = () -> process.node.view().groupOfVShard().get(vshard.value());
+        GroupId source = owner.get();
+        GroupId target = new GroupId(1 + source.value() % program.cluster.config().groups());
+        program.cluster.propose(
+                process.id,
+                new VShardMove.Prepare(vshard, source, target, VShardMove.PAUSE_MICROS));
+        for (int polls = 0; polls < 60 && owner.get().equals(source); polls++) {
+            process.sleep(10_000_000);
+        }
+        if (!owner.get().equals(source)) {
+            program.count("move within a cut");
+        }
+    }
+
+    /// Reads one table or both at one moment: in all written vShards, or in those of one group.
+    private void readCut() {
+        start(
+                "cut",
+                process -> {
+                    List<GroupId> owners = process.node.view().groupOfVShard();
+                    GroupId group = owners.get(random.pick(CommandMix.VSHARDS).value());
+                    boolean isOneGroup = random.chance(0.3);
+                    List<VShardId> asked =
+                            CommandMix.VSHARDS.stream()
+                                    .filter(one ->
+                                            !isOneGroup || owners.get(one.value()).equals(group))
+                                    .toList();
+                    List<String> tables =
+                            random.chance(0.6)
+                                    ? TrackedListMachine.TABLES
+                                    : List.of(random.pick(TrackedListMachine.TABLES));
+                    Reading reading = new Reading(process, VShardSet.of(asked));
+                    reading.checkOneMoment(
+                            reading.all
+                                    .within(Duration.ofSeconds(2))
+                                    .readingOnly(tables)
+                                    .atOneMoment()
+                                    .gather(ItemQueries.GATHER, Bytes.EMPTY),
+                            tables);
+                });
+    }
+
     private Bytes appending(String key, long number, List<Long> items) {
         items.add(ViewedListMachine.item(KeySlot.of(utf8(key)), number));
         written.addAll(items);
+        acknowledgedBefore.put(items.getLast(), acknowledged.size());
         return SlotListMachine.Op.APPEND.command(SlotSet.ofKey(utf8(key)), number, 0);
     }
 
     private void append(StoreProcess process) {
-        String key = random.pick(KEYS);
+        append(process, random.pick(KEYS));
+    }
+
+    private void append(StoreProcess process, String key) {
         List<Long> items = new ArrayList<>();
         Outcome outcome =
                 process.join(
@@ -305,7 +427,8 @@ final class QueryClients {
 
     private void atOneMoment(StoreProcess process) {
         Reading reading = new Reading(process);
-        reading.checkOneMoment(reading.all.atOneMoment().job(this::shuffled));
+        reading.checkOneMoment(
+                reading.all.atOneMoment().job(this::shuffled), TrackedListMachine.TABLES);
     }
 
     private void atSnapshot(StoreProcess process) {
@@ -323,7 +446,7 @@ final class QueryClients {
                         });
         if (!seen.receipt().parts().isEmpty()) {
             reading.receipt = seen.receipt();
-            reading.checkOneMoment(seen.items());
+            reading.checkOneMoment(seen.items(), TrackedListMachine.TABLES);
             program.count("complete snapshot");
         }
     }

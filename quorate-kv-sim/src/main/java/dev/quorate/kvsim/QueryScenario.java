@@ -21,7 +21,10 @@ public enum QueryScenario implements CountingScenario {
     /// Faults, with room for few queries and rows.
     QUERIES_TINY,
     /// No faults, but one node has no queries: every query must be complete.
-    QUERIES_UPGRADE;
+    QUERIES_UPGRADE,
+    /// Jobs at one moment whose views open before and after a chain of writes and moves, with late
+    /// ends of transactions.
+    QUERIES_CUTS;
 
     @Override
     public String label() {
@@ -37,23 +40,34 @@ public enum QueryScenario implements CountingScenario {
         cluster.create(
                 program,
                 config,
-                isCalm ? Faults.NONE : TransactionScenario.anyFaults(random),
+                isCalm || (this == QUERIES_CUTS && random.chance(0.7))
+                        ? Faults.NONE
+                        : TransactionScenario.anyFaults(random),
                 1,
-                ClusterVersion.LATEST);
+                this == QUERIES_CUTS && random.chance(0.15)
+                        ? ClusterVersion.V4
+                        : ClusterVersion.LATEST);
         return program.play(
                 "a query",
                 () -> {
                     cluster.simulation().heal();
                     new ClusterRest(program).await();
-                    program.repeat(Duration.ofMillis(80), program.clients::write);
-                    program.repeat(
-                            Duration.ofMillis(random.pick(List.of(30, 80))), program.clients::read);
-                    program.repeat(
-                            Duration.ofMillis(random.pick(List.of(100, 300))),
-                            new MoveOperator(program)::act);
+                    startClients(program, random);
                     cluster.storm(1);
                     program.check();
                 });
+    }
+
+    private void startClients(SimQueries program, Prng random) {
+        if (this == QUERIES_CUTS) {
+            program.repeat(Duration.ofMillis(20), program.clients::raceWithCuts);
+            program.repeat(Duration.ofSeconds(1), new MoveOperator(program)::act);
+            return;
+        }
+        program.repeat(Duration.ofMillis(80), program.clients::write);
+        program.repeat(Duration.ofMillis(random.pick(List.of(30, 80))), program.clients::read);
+        program.repeat(
+                Duration.ofMillis(random.pick(List.of(100, 300))), new MoveOperator(program)::act);
     }
 
     private SimQueries.Setup setup(Prng random, SimConfig config, boolean isCalm) {
@@ -76,6 +90,8 @@ public enum QueryScenario implements CountingScenario {
                         ? 1 + random.nextInt(config.nodes())
                         : 0,
                 random.nextBoolean(),
-                isCalm);
+                isCalm,
+                this == QUERIES_CUTS ? 0.8 : 0,
+                this == QUERIES_CUTS && random.chance(0.75));
     }
 }

@@ -1,14 +1,21 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.core.NodeEffect;
+import dev.quorate.core.NodeInput;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.node.TransactionClient;
+import dev.quorate.read.ViewRequest;
+import dev.quorate.session.GroupEntry;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
+import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.NodeId;
+import dev.quorate.wire.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,18 +28,29 @@ final class SimQueries extends SimProgram {
     /// The faults and limits of a run.
     ///
     /// @param old a node whose release has no queries; 0 for none
+    /// @param lateChance how often the end of a transaction is delayed
+    /// @param tracksWrites whether the machines are [TrackedListMachine]s
     record Setup(
             QueryLimits limits,
             double stallChance,
             double yieldChance,
             long old,
             boolean viewsServeSnapshots,
-            boolean mustSucceed) {}
+            boolean mustSucceed,
+            double lateChance,
+            boolean tracksWrites) {}
+
+    /// Long enough for several writes.
+    private static final long LATE_NANOS_MAX = 100_000_000;
+
+    /// Long enough for a move, and shorter than the silence after which another node is asked.
+    private static final long HOLD_NANOS_MAX = 800_000_000;
 
     final QueryClients clients;
     private final Setup setup;
     private final Map<NodeId, TransactionClient> transactions = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<NodeId, List<Runnable>> heldFrames = new HashMap<>();
 
     SimQueries(SimCluster cluster, Setup setup) {
         super(cluster);
@@ -63,6 +81,61 @@ final class SimQueries extends SimProgram {
                         ItemQueries.PASS_ON,
                         ItemQueries.ECHO)
                 .forEach(ports.host::register);
+    }
+
+    /// Holds back the frames of queries for a node, so that it opens its views after the others.
+    ///
+    /// @return delivers them
+    Runnable holdFramesFor(NodeId node) {
+        List<Runnable> held = new ArrayList<>();
+        heldFrames.put(node, held);
+        Runnable release =
+                () -> {
+                    heldFrames.remove(node, held);
+                    held.forEach(delivery -> cluster.after(0, delivery));
+                    held.clear();
+                };
+        cluster.after(HOLD_NANOS_MAX, release);
+        return release;
+    }
+
+    @Override
+    public void received(NodeId node, NodeId from, PeerMessage.QueryFrame frame) {
+        List<Runnable> held = heldFrames.get(node);
+        if (held == null) {
+            super.received(node, from, frame);
+        } else {
+            held.add(() -> super.received(node, from, frame));
+        }
+    }
+
+    @Override
+    public boolean delays(NodeId from, NodeId to, PeerMessage message) {
+        if (setup.lateChance() > 0
+                && message instanceof PeerMessage.Forward forward
+                && forward.kind() == PeerMessage.RequestKind.SESSION_WRITE
+                && GroupEntry.decode(forward.payload())
+                        instanceof GroupEntry.Transaction(TransactionEntry.Finish _)
+                && random.chance(setup.lateChance())) {
+            cluster.after(
+                    random.nextLong(LATE_NANOS_MAX),
+                    () -> cluster.post(to, new NodeInput.Received(from, message)));
+            return true;
+        }
+        return super.delays(from, to, message);
+    }
+
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        if (effect instanceof NodeEffect.Query query
+                && query.query() instanceof ViewRequest.LastChange) {
+            count("validation");
+            if (!ClusterFeature.VALIDATED_CUTS.isIn(
+                    Objects.requireNonNull(cluster.view()).version())) {
+                violations.add("a view was validated before cluster version 5");
+            }
+        }
+        super.effect(node, effect);
     }
 
     /// Ends faults and load. Then no query, view, reservation or file may remain.
@@ -122,7 +195,9 @@ final class SimQueries extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new ViewedListMachine(violations::add, setup.viewsServeSnapshots());
+        return setup.tracksWrites()
+                ? new TrackedListMachine(violations::add, setup.viewsServeSnapshots())
+                : new ViewedListMachine(violations::add, setup.viewsServeSnapshots());
     }
 
     @Override

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// A [SlotListMachine] with views, which report any use after their end or that of their machine.
-final class ViewedListMachine extends SlotListMachine implements Viewable<ViewedListMachine.View> {
-    private final Consumer<String> violations;
-    private final boolean viewsServeSnapshots;
+class ViewedListMachine extends SlotListMachine implements Viewable<ViewedListMachine.View> {
+    final Consumer<String> violations;
+    final boolean viewsServeSnapshots;
     private int openViews;
 
     /// @param viewsServeSnapshots whether a snapshot keeps views instead of its locks

@@ -5,11 +5,13 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
+import dev.quorate.node.call.BodyScope;
 import dev.quorate.node.call.OpenSnapshot;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.query.RunningQuery;
+import dev.quorate.node.query.ValidatedOpen;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
@@ -42,6 +44,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /// Queries over many vShards. Every vShard counts exactly once, also while it moves; otherwise the
 /// caller learns which are missing. Immutable and thread-safe: options return a changed copy.
@@ -133,7 +136,8 @@ public final class Queries {
     }
 
     /// Opens the views of each job or stream at one moment, which has each transaction completely
-    /// or not at all. Writers wait while the views open. Needs a
+    /// or not at all. The views are validated after they have opened; if the data keeps changing,
+    /// they open under locks, for which writers wait. Needs a
     /// [dev.quorate.api.TransactionalStateMachine]; a gather becomes a job.
     public Queries atOneMoment() {
         return with(changed -> changed.consistency = QueryOptions.Consistency.ONE_MOMENT);
@@ -146,6 +150,14 @@ public final class Queries {
                 ? with(changed ->
                         changed.consistency = QueryOptions.Consistency.ONE_MOMENT_IF_POSSIBLE)
                 : this;
+    }
+
+    /// Promises that jobs read only these tables. Writes to others then do not invalidate the views
+    /// of [#atOneMoment].
+    ///
+    /// @hidden
+    public Queries readingOnly(List<String> tables) {
+        return with(changed -> changed.tables = List.copyOf(tables));
     }
 
     /// A lower memory limit on each node than half of `queries.memory`.
@@ -482,21 +494,9 @@ public final class Queries {
         RunningQuery.Scattered opened = null;
         if (options.consistency != QueryOptions.Consistency.EACH_VSHARD
                 && options.snapshot == null) {
-            try {
-                opened =
-                        transactions.underSnapshot(
-                                options.deadline,
-                                () ->
-                                        query.await(
-                                                query.open(
-                                                        ReadLevel.LINEARIZABLE,
-                                                        deadlineNanos(Shards.DEFAULT_DEADLINE))));
-            } catch (RejectedException refused) {
-                if (refused.outcome().code() != Outcome.Code.UNSUPPORTED
-                        || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
-                    throw new QueryFailure(refused.outcome());
-                }
-            }
+            BodyScope.requireOutside();
+            opened = new ValidatedOpen(query).open(openNanos);
+            opened = opened == null ? openLocked(query, deadlineNanos) : opened;
         }
         opened = opened == null ? query.await(query.open(options.level, openNanos)) : opened;
         requireSnapshot();
@@ -505,6 +505,27 @@ public final class Queries {
         }
         options.receipts.accept(opened.receipt());
         return new Job(query, opened);
+    }
+
+    /// Null if there are no transactions, and the query does not demand them.
+    private RunningQuery.@Nullable Scattered openLocked(RunningQuery query, long deadlineNanos) {
+        Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - host.scheduler().nanos()));
+        try {
+            return transactions.underSnapshot(
+                    options.vshards.slots(),
+                    options.deadline == null ? null : left,
+                    () ->
+                            query.await(
+                                    query.open(
+                                            ReadLevel.LINEARIZABLE,
+                                            deadlineNanos(Shards.DEFAULT_DEADLINE))));
+        } catch (RejectedException refused) {
+            if (refused.outcome().code() != Outcome.Code.UNSUPPORTED
+                    || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
+                throw new QueryFailure(refused.outcome());
+            }
+            return null;
+        }
     }
 
     private RunningQuery begin(String name, long deadlineNanos) {

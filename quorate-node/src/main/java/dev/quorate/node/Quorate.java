@@ -109,6 +109,7 @@ public final class Quorate implements Cluster, AutoCloseable {
                         parts.serviceUpgrade(),
                         parts.serviceBudget()::excess,
                         this::version,
+                        () -> view().groupOfVShard(),
                         parts.boundary().code());
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session());

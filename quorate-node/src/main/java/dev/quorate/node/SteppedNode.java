@@ -237,6 +237,7 @@ public final class SteppedNode implements Cluster {
                 versions,
                 service -> budget == null ? null : budget.excess(service),
                 this::version,
+                () -> view().groupOfVShard(),
                 gateway.boundary().code());
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.node.call.SnapshotQueue;
 import dev.quorate.node.call.TransactionCalls;
 import dev.quorate.service.Codec;
 import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,11 +138,11 @@ public final class TransactionClient {
         return snapshots.run(ageMax, body, snapshotLimit);
     }
 
-    /// Runs an action, perhaps several times, while no group changes.
+    /// Runs an action, perhaps several times, while these slots do not change.
     ///
     /// @param deadline null for that of snapshots
-    <R> R underSnapshot(@Nullable Duration deadline, Supplier<R> action) {
-        return snapshots.runLocked(action, deadline == null ? snapshotLimit : deadline);
+    <R> R underSnapshot(SlotSet slots, @Nullable Duration deadline, Supplier<R> action) {
+        return snapshots.runLocked(slots, action, deadline == null ? snapshotLimit : deadline);
     }
 
     private static List<byte[]> utf8(List<String> keys) {

@@ -228,6 +228,26 @@ class OneNodeTest {
     }
 
     @Test
+    void joinsInSuccessionAppendNoEntries() {
+        Table small = Table.of("small", Column.integer("n"));
+        client.put(small, List.of(small.row("a", 1), small.row("b", 1)));
+        Relation join =
+                Relation.of(small).as("l").join(JoinKind.INNER, Relation.of(small), "l.n", "n");
+        List<Receipt> receipts = new ArrayList<>();
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(join.count(queries.onReceipt(receipts::add))).isEqualTo(4);
+        }
+
+        // locks would add two entries per join; a tick of another test's timer may add one
+        assertThat(lastIndex(receipts.getLast()) - lastIndex(receipts.getFirst())).isLessThan(19);
+    }
+
+    private static long lastIndex(Receipt receipt) {
+        return receipt.parts().stream().mapToLong(part -> part.at().index()).sum();
+    }
+
+    @Test
     void aJobThatLosesAPartBeginsAgainTwiceAtMost() {
         int[] runs = {0};
         assertThatThrownBy(() ->

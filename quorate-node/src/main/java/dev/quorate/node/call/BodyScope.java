@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of an application's body: confines its parameter to the body's thread and duration.
-final class BodyScope {
+public final class BodyScope {
     private static final ScopedValue<BodyScope> CURRENT = ScopedValue.newInstance();
 
     private final Thread owner = Thread.currentThread();
@@ -23,7 +23,7 @@ final class BodyScope {
     }
 
     /// An inner call would wait for the locks of the outer one.
-    static void requireOutside() {
+    public static void requireOutside() {
         if (CURRENT.isBound()) {
             throw new IllegalStateException(
                     "transactions and snapshots cannot be nested: use the parameter of the outer"

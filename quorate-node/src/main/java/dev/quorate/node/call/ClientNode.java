@@ -13,6 +13,7 @@ import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param machines what it hosts
 /// @param excess see [ServiceBudget#excess]
+/// @param owners the group of each vShard, as far as it has seen
 public record ClientNode(
         NodeId id,
         TransactionRunner runner,
@@ -37,6 +39,7 @@ public record ClientNode(
         Versions versions,
         Function<String, ServiceBudget.@Nullable Excess> excess,
         IntSupplier clusterVersion,
+        Supplier<List<GroupId>> owners,
         UserCode code) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).
     public interface Versions {

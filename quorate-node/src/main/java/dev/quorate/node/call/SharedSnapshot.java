@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /// One moment of all groups: their slots then, and either their views or the replies that they gave
@@ -48,16 +49,20 @@ final class SharedSnapshot {
     private final Map<ViewRequest.ReadLocked, List<Bytes>> replies = new HashMap<>();
     private final AtomicInteger users = new AtomicInteger(1);
 
-    /// Opens the views. The caller holds all slots, and is the first user.
-    SharedSnapshot(ClientNode node, SlotAccess locked) {
+    /// Opens the views. The caller holds the slots, and is the first user. A snapshot of only some
+    /// slots serves actions under its locks, which open their own views.
+    SharedSnapshot(ClientNode node, SlotAccess locked, SlotSet slots) {
         this.node = node;
         id = node.scheduler().randomId();
         takenNanos = node.scheduler().nanos();
-        owners =
-                VShardId.all().stream()
-                        .map(vshard -> locked.groupOf(vshard.value() * KeySlot.PER_VSHARD))
-                        .toList();
-        masks = SlotSet.ALL.byGroup(vshard -> owners.get(vshard.value()));
+        Function<VShardId, GroupId> holder =
+                vshard -> locked.groupOf(vshard.value() * KeySlot.PER_VSHARD);
+        masks = slots.byGroup(holder);
+        if (!slots.equals(SlotSet.ALL)) {
+            owners = node.owners().get();
+            return;
+        }
+        owners = VShardId.all().stream().map(holder).toList();
         masks.forEach((group, mask) -> anchors.put(group, lockedLast(mask, locked)));
         Bytes open = new ViewRequest.Open(id).encode();
         Iterator<Bytes> opened =
@@ -106,8 +111,8 @@ final class SharedSnapshot {
 
     /// Reports this snapshot to the leader of slot 0, and passes on how many nodes take snapshots.
     void announce(IntConsumer nodes) {
-        masksOf(SlotSet.of(0))
-                .keySet()
+        owners.stream()
+                .limit(1)
                 .forEach(group -> {
                     var _ =
                             send(

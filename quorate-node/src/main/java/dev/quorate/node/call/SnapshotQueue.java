@@ -59,10 +59,12 @@ public final class SnapshotQueue {
     /// One snapshot over all its runs. Guarded by the queue.
     private static final class Taking {
         final SnapshotPace pace;
+        final SlotSet slots;
         Schedule schedule;
         boolean hasEnded;
 
-        Taking(Schedule schedule, long nowNanos) {
+        Taking(Schedule schedule, SlotSet slots, long nowNanos) {
+            this.slots = slots;
             this.schedule = schedule;
             pace = new SnapshotPace(nowNanos);
         }
@@ -86,15 +88,16 @@ public final class SnapshotQueue {
     /// See [dev.quorate.node.TransactionClient#snapshot].
     public <R extends @Nullable Object> R run(
             Duration ageMax, Function<ClusterSnapshot, R> body, Duration deadline) {
-        return run(ageMax, body, deadline, /* needsLocks= */ false);
+        return run(SlotSet.ALL, ageMax, body, deadline, /* needsLocks= */ false);
     }
 
-    /// Runs an action, perhaps several times, while all slots are locked for reading.
-    public <R> R runLocked(Supplier<R> action, Duration deadline) {
-        return run(Duration.ZERO, _ -> action.get(), deadline, /* needsLocks= */ true);
+    /// Runs an action, perhaps several times, while whole vShards are locked for reading.
+    public <R> R runLocked(SlotSet slots, Supplier<R> action, Duration deadline) {
+        return run(slots, Duration.ZERO, _ -> action.get(), deadline, /* needsLocks= */ true);
     }
 
     private <R extends @Nullable Object> R run(
+            SlotSet slots,
             Duration ageMax,
             Function<ClusterSnapshot, R> body,
             Duration deadline,
@@ -107,7 +110,7 @@ public final class SnapshotQueue {
             reads.giveUp();
         }
         do {
-            Caller<R> caller = new Caller<>(body, endNanos, needsLocks, reads);
+            Caller<R> caller = new Caller<>(slots, body, endNanos, needsLocks, reads);
             if (old == null) {
                 enqueue(caller);
             } else {
@@ -177,7 +180,9 @@ public final class SnapshotQueue {
     }
 
     private synchronized List<Caller<?>> callers(Taking taking) {
-        return callers(taking.schedule);
+        return callers(taking.schedule).stream()
+                .filter(caller -> taking.slots.containsAll(caller.slots))
+                .toList();
     }
 
     /// The schedule of a slow body is busy until it has paused and has no caller.
@@ -203,12 +208,14 @@ public final class SnapshotQueue {
         }
         Duration limit =
                 Collections.max(first.stream().map(caller -> node.until(caller.endNanos)).toList());
-        Taking taking = new Taking(schedule, node.scheduler().nanos());
+        SlotSet slots =
+                first.stream().map(caller -> caller.slots).reduce(SlotSet.NONE, SlotSet::union);
+        Taking taking = new Taking(schedule, slots, node.scheduler().nanos());
         TransactionJob<KeyWorkspace, Taken> job =
                 new TransactionJob<>(
                         TransactionJob.Mode.SNAPSHOT,
-                        0,
-                        SlotSet.ALL,
+                        slots.first(),
+                        slots,
                         List.of(),
                         KeyWorkspace::new,
                         run -> take(run.access(), taking),
@@ -234,7 +241,7 @@ public final class SnapshotQueue {
         long sinceNanos = node.scheduler().nanos();
         AtomicReference<@Nullable Caller<?>> running = new AtomicReference<>();
         try {
-            SharedSnapshot snapshot = new SharedSnapshot(node, locked);
+            SharedSnapshot snapshot = new SharedSnapshot(node, locked, taking.slots);
             snapshot.announce(count -> nodes = count);
             long servingNanos = node.scheduler().nanos();
             node.scheduler().after(SLOW_NANOS, () -> separate(taking, running.get()));
@@ -267,17 +274,23 @@ public final class SnapshotQueue {
 
     private synchronized void deliver(Taking taking, Taken taken) {
         SharedSnapshot snapshot = taken.snapshot();
-        snapshot.keepOpen();
-        if (recent != null) {
-            recent.release();
-        }
-        recent = snapshot;
         taken.deliveries()
                 .forEach((caller, delivery) -> {
                     if (serves(taking, caller)) {
                         delivery.run();
                     }
                 });
+        if (taking.slots.equals(SlotSet.ALL)) {
+            keep(snapshot);
+        }
+    }
+
+    private synchronized void keep(SharedSnapshot snapshot) {
+        snapshot.keepOpen();
+        if (recent != null) {
+            recent.release();
+        }
+        recent = snapshot;
         long takenNanos = snapshot.takenNanos();
         node.scheduler().after(keepNanos, () -> forget(takenNanos));
     }
@@ -303,6 +316,7 @@ public final class SnapshotQueue {
     }
 
     private final class Caller<R extends @Nullable Object> {
+        private final SlotSet slots;
         private final Function<ClusterSnapshot, R> body;
         private final long endNanos;
         private final boolean needsLocks;
@@ -311,10 +325,12 @@ public final class SnapshotQueue {
         private volatile boolean isPrefetched;
 
         Caller(
+                SlotSet slots,
                 Function<ClusterSnapshot, R> body,
                 long endNanos,
                 boolean needsLocks,
                 RecordedReads reads) {
+            this.slots = slots;
             this.reads = reads;
             this.needsLocks = needsLocks;
             this.body = body;
@@ -338,7 +354,7 @@ public final class SnapshotQueue {
             return () ->
                     new OpenSnapshot(
                                     node,
-                                    (slots, query) -> snapshot.read(slots, query, endNanos),
+                                    (asked, query) -> snapshot.read(asked, query, endNanos),
                                     snapshot::viewsId,
                                     snapshot.owners())
                             .run(body);
@@ -350,9 +366,9 @@ public final class SnapshotQueue {
             R result =
                     new OpenSnapshot(
                                     node,
-                                    (slots, query) -> {
-                                        reads.add(slots, query);
-                                        return snapshot.readLocked(locked, slots, query);
+                                    (asked, query) -> {
+                                        reads.add(asked, query);
+                                        return snapshot.readLocked(locked, asked, query);
                                     },
                                     () -> {
                                         reads.giveUp(); // its queries go to the locked groups

@@ -30,6 +30,7 @@ public final class QueryOptions {
     public ReadLevel level = ReadLevel.LINEARIZABLE;
     public List<Receipt> notBefore = List.of();
     public Consistency consistency = Consistency.EACH_VSHARD;
+    public List<String> tables = List.of();
     public @Nullable AtSnapshot snapshot;
     public long memoryBytes = Long.MAX_VALUE;
     public boolean hedges = true;
@@ -47,6 +48,7 @@ public final class QueryOptions {
         copy.level = level;
         copy.notBefore = notBefore;
         copy.consistency = consistency;
+        copy.tables = tables;
         copy.snapshot = snapshot;
         copy.memoryBytes = memoryBytes;
         copy.hedges = hedges;

@@ -8,7 +8,9 @@ import dev.quorate.node.ClusterView;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
+import dev.quorate.read.ViewRequest;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ final class ViewsTask extends QueryTask {
     private final List<GroupRead> kept = new ArrayList<>();
 
     private final List<Receipt.Part> served = new ArrayList<>();
+    private final List<Long> settled = new ArrayList<>();
     private final Map<GroupId, Outcome.Rejected> refused = new TreeMap<>();
     private final Map<Class<?>, Object> states = new ConcurrentHashMap<>();
     private final long sinceNanos;
@@ -105,6 +108,9 @@ final class ViewsTask extends QueryTask {
                 return;
             }
             kept.add(one);
+            if (applied.result().equals(ViewRequest.Lend.SETTLED)) {
+                settled.add(one.part.group().value());
+            }
             served(one, applied);
             return;
         }
@@ -137,7 +143,11 @@ final class ViewsTask extends QueryTask {
             return;
         }
         if (operation == null) {
-            send(new QueryReply.Result(Bytes.EMPTY, 0, served, refused).encode());
+            Bytes value =
+                    ClusterFeature.VALIDATED_CUTS.isIn(host.metadata().version())
+                            ? ValidatedOpen.SETTLED_GROUPS.encode(settled)
+                            : Bytes.EMPTY;
+            send(new QueryReply.Result(value, 0, served, refused).encode());
         } else {
             replyWith(() -> new QueryReply.Result(operation.finish(), 0, served, refused));
         }

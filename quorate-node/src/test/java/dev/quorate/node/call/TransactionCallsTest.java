@@ -2,18 +2,24 @@ package dev.quorate.node.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.NotYet;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.ServiceClient;
 import dev.quorate.node.Shards;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.Watch;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.node.transaction.TransactionRunner;
+import dev.quorate.node.transaction.Workspace;
 import dev.quorate.service.Codec;
 import dev.quorate.service.CommandRefused;
 import dev.quorate.service.MovableState;
@@ -22,15 +28,21 @@ import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.Services;
 import dev.quorate.service.TransactionalState;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -240,6 +252,55 @@ class TransactionCallsTest {
         List<Object> both =
                 client.snapshot(minute, all -> List.of(one.apply(all), all.readEachKey(PLAIN, 0L)));
         assertThat(both).containsExactly(2L, Map.of("g", 2L));
+    }
+
+    @Test
+    void anActionRunsUnderLocksOnItsOwnVShardsOnly() {
+        SlotSet first = SlotSet.ofVShards(List.of(new VShardId(7)));
+        SlotSet second = SlotSet.ofVShards(List.of(new VShardId(900)));
+        TransactionRunner real = Objects.requireNonNull(TransactionRunner.of(node.shards()));
+        List<SlotSet> locked = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> mayLock = new CompletableFuture<>();
+        SnapshotQueue queue =
+                queueOn(
+                        new TransactionRunner() {
+                            @Override
+                            public <W extends Workspace, R> CompletableFuture<R> run(
+                                    TransactionJob<W, R> job) {
+                                locked.add(job.slots());
+                                return mayLock.thenCompose(_ -> real.run(job));
+                            }
+                        });
+        Function<SlotSet, FutureTask<SlotSet>> call =
+                slots ->
+                        new FutureTask<>(() ->
+                                queue.runLocked(slots, locked::getLast, Duration.ofMinutes(1)));
+        FutureTask<SlotSet> early = call.apply(first);
+        FutureTask<SlotSet> late = call.apply(second);
+
+        Thread.ofPlatform().start(early);
+        await().until(() -> !locked.isEmpty());
+        Thread waiter = Thread.ofPlatform().start(late);
+        await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+        mayLock.complete(null);
+
+        assertThat(early).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(first);
+        assertThat(late).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(second);
+    }
+
+    private static SnapshotQueue queueOn(TransactionRunner runner) {
+        return new SnapshotQueue(
+                new ClientNode(
+                        node.view().self(),
+                        runner,
+                        Scheduler.system(),
+                        node::group,
+                        Services.of(TILL, PLAIN),
+                        ClientNode.Versions.ALL,
+                        _ -> null,
+                        () -> ClusterVersion.LATEST,
+                        () -> node.view().groupOfVShard(),
+                        UserCode.UNREPORTED));
     }
 
     @Test

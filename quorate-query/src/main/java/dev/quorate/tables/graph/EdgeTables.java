@@ -7,6 +7,7 @@ import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Where the edges and vertices of a graph are.
 ///
@@ -30,6 +31,11 @@ record EdgeTables(Table edges, List<Table> vertices, boolean isUndirected) {
     /// Takes an edge.
     interface Visitor {
         void edge(Object source, Object target, double weight);
+    }
+
+    /// The names of all tables that it reads.
+    List<String> names() {
+        return Stream.concat(Stream.of(edges), vertices.stream()).map(Table::name).toList();
     }
 
     /// Visits the edges and the listed vertices of a partition's views. An edge with a null end

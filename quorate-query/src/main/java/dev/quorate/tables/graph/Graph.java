@@ -194,6 +194,7 @@ public final class Graph {
         List<Object> ids = seeds.stream().map(end(0)::accept).distinct().toList();
         var round = steps(program);
         return queries.atOneMomentIfPossible()
+                .readingOnly(tables.names())
                 .job(
                         round.name(),
                         job -> {
@@ -252,6 +253,7 @@ public final class Graph {
     /// vertices must fit in the query's memory on one node.
     public Map<Object, Object> components(Queries queries) {
         return queries.atOneMomentIfPossible()
+                .readingOnly(tables.names())
                 .job(
                         Components.JOIN.name(),
                         job ->

@@ -7,7 +7,6 @@ import dev.quorate.tables.Tuple;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,24 +32,25 @@ final class RelationRun {
         }
         if (plan.all().anyMatch(node -> node.inputs().size() > 1)) {
             return queries.atOneMomentIfPossible()
+                    .readingOnly(tablesOf(plan))
                     .streamJob(
-                            "quorate.join " + tablesOf(plan),
+                            "quorate.join " + String.join(", ", tablesOf(plan)),
                             job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
         }
         List<Tuple> gathered = gather(plan, queries);
         return gathered != null
                 ? gathered.stream()
                 : queries.streamJob(
-                        "quorate.relation " + tablesOf(plan),
+                        "quorate.relation " + String.join(", ", tablesOf(plan)),
                         job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
     }
 
-    private static String tablesOf(PlanNode plan) {
+    private static List<String> tablesOf(PlanNode plan) {
         return plan.all()
                 .filter(PlanNode.Scan.class::isInstance)
                 .map(scan -> ((PlanNode.Scan) scan).table().name())
                 .distinct()
-                .collect(Collectors.joining(", "));
+                .toList();
     }
 
     /// Gathers the lowest aggregation or limit, and runs the steps above it here; null if that

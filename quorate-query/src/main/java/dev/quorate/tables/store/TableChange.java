@@ -39,6 +39,20 @@ sealed interface TableChange {
     /// Removes the rows and the bound of a dropped table.
     record Clear(VShardId vshard, String table) implements TableChange {}
 
+    /// The name of the table that it is about.
+    default String tableName() {
+        return switch (this) {
+            case Put put -> put.table().name();
+            case Delete delete -> delete.table();
+            case Floor floor -> floor.table();
+            case Purge purge -> purge.below().table();
+            case Declare declare -> declare.declaration().table().name();
+            case Expect expect -> expect.table().name();
+            case Merge merge -> merge.table().name();
+            case Clear clear -> clear.table();
+        };
+    }
+
     static Bytes encode(List<? extends TableChange> changes) {
         BytesWriter out = new BytesWriter();
         changes.forEach(change -> change.writeTo(out));

@@ -8,6 +8,7 @@ import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.api.Viewable;
 import dev.quorate.backup.BackupManifest;
+import dev.quorate.query.LastWrites;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceHeap;
 import dev.quorate.service.Spool;
@@ -35,7 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// kept results and the locks. No result depends on the index, so `apply` only validates and
 /// queues.
 final class TablesMachine
-        implements ServiceHeap, TransactionalStateMachine, Viewable<TableView>, MaskedReader {
+        implements ServiceHeap,
+                TransactionalStateMachine,
+                Viewable<TableView>,
+                MaskedReader,
+                LastWrites.Source {
     // the first bytes of commands that are created when an entry is applied, and are not in logs
     private static final int LOAD = 0x55;
     private static final int REMOVE = 0x56;
@@ -48,6 +53,7 @@ final class TablesMachine
     private final GroupFiles files;
     private final Floors floors = new Floors();
     private final Declarations declarations = new Declarations();
+    private final LastWrites lastWrites = new LastWrites();
     private final List<TablesCopy> copies = new ArrayList<>();
 
     // the changes of the present call of apply
@@ -175,6 +181,7 @@ final class TablesMachine
             return TableCommand.UNDECLARED;
         }
         change(effects);
+        effects.forEach(one -> lastWrites.add(one.tableName(), command.vshard(), appliedIndex));
         copies.stream()
                 .filter(copy -> copy.vshard.equals(command.vshard()))
                 .forEach(copy -> copy.changed(effects, encoded.length()));
@@ -210,6 +217,11 @@ final class TablesMachine
     @Override
     public TableView view() {
         return index.view(declarations);
+    }
+
+    @Override
+    public LastWrites lastWrites() {
+        return lastWrites;
     }
 
     private FrozenTables freeze() {

@@ -119,6 +119,24 @@ class TablesMachineTest {
                         put("{m}b", 4)));
     }
 
+    @Test
+    void onlyAWriteToItsTablesAndVShardsInvalidatesAView() {
+        TablesMachine machine = open();
+        VShardSet moving = VShardSet.of(List.of(MOVING));
+        apply(machine, put("{m}a", 1));
+        apply(machine, delete("{m}a"));
+        long deleted = index;
+        apply(machine, presence("{m}"));
+        apply(machine, command("{m}", new TableChange.Delete("other", List.of("{m}"))));
+        long other = index;
+
+        assertThat(machine.lastWrites().upperBound(List.of("t"), moving)).isEqualTo(deleted);
+        assertThat(machine.lastWrites().upperBound(List.of("t", "other"), moving)).isEqualTo(other);
+        apply(machine, put("elsewhere", 1));
+        assertThat(machine.lastWrites().upperBound(List.of(), moving)).isEqualTo(other);
+        assertThat(machine.lastWrites().upperBound(List.of("t"), VShardSet.ALL)).isEqualTo(index);
+    }
+
     /// A command of cluster version 5.
     private static Bytes strictPresence(String key) {
         return new ServiceRequest(

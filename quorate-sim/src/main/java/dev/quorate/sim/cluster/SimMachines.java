@@ -11,6 +11,7 @@ import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.query.LastWrites;
 import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
@@ -65,6 +66,10 @@ final class SimMachines implements StateMachineFactory {
         machine.openedOn(node.id());
         StoredMachine running = machine.runBy(node.storage.build);
         if (running instanceof TransactionalStateMachine able) {
+            if (running instanceof Viewable<?> viewable
+                    && running instanceof LastWrites.Source source) {
+                return new OpenedWithLastWrites(group, running, able, viewable, source);
+            }
             return running instanceof Viewable<?> viewable
                     ? new OpenedWithViews(group, running, able, viewable)
                     : new OpenedForTransactions(group, running, able);
@@ -337,8 +342,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// The same with views, which must be closed before their machine.
-    private final class OpenedWithViews extends OpenedForTransactions
-            implements Viewable<AutoCloseable> {
+    private class OpenedWithViews extends OpenedForTransactions implements Viewable<AutoCloseable> {
         private final Viewable<?> viewable;
         private final StoredMachine viewed;
 
@@ -361,6 +365,26 @@ final class SimMachines implements StateMachineFactory {
         public void close() {
             viewed.close();
             super.close();
+        }
+    }
+
+    /// The same with a record of its last writes.
+    private final class OpenedWithLastWrites extends OpenedWithViews implements LastWrites.Source {
+        private final LastWrites.Source source;
+
+        OpenedWithLastWrites(
+                GroupId group,
+                StoredMachine machine,
+                TransactionalStateMachine able,
+                Viewable<?> viewable,
+                LastWrites.Source source) {
+            super(group, machine, able, viewable);
+            this.source = source;
+        }
+
+        @Override
+        public LastWrites lastWrites() {
+            return source.lastWrites();
         }
     }
 }

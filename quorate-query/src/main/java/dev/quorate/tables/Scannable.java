@@ -15,6 +15,11 @@ public interface Scannable {
     /// @param budget check it every few thousand rows
     Cursor scan(Table table, VShardSet vshards, Budget budget);
 
+    /// The same, but it may leave out the rows that a filter does not need.
+    default Cursor scan(Table table, VShardSet vshards, ScanFilter filter, Budget budget) {
+        return scan(table, vshards, budget);
+    }
+
     /// Whether all rows of a table, in any vShard, follow its [Table#layout]. If not, queries ask
     /// all vShards, and joins move rows.
     ///

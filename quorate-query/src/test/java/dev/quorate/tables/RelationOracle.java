@@ -180,6 +180,7 @@ final class RelationOracle implements AutoCloseable {
                         rows("SELECT _key FROM sales WHERE NOT weight > 8").stream()
                                 .map(row -> (String) row.getFirst())
                                 .toList());
+        checkPushdown(queries);
         for (JoinKind kind : JoinKind.values()) {
             boolean pairs = kind != JoinKind.SEMI && kind != JoinKind.ANTI;
             // on the placed columns, then broadcast or shuffled
@@ -208,6 +209,31 @@ final class RelationOracle implements AutoCloseable {
                                 .formatted(pairs ? ", b.id" : "", kind, key));
             }
         }
+    }
+
+    /// Conditions that scans apply early, also below joins.
+    private void checkPushdown(Queries queries) {
+        Relation shops = Relation.of(SHOPS);
+        same(
+                shops.where(column("_key").in(List.of("21", "22", "23", "7")))
+                        .where(column("boss").ge(0))
+                        .orderBy()
+                        .list(queries),
+                "SELECT * FROM shops WHERE _key IN ('21', '22', '23', '7') AND boss >= 0 ORDER BY"
+                    + " _key");
+        Relation both = shops.as("a").join(JoinKind.FULL, shops.as("b"), "a.boss", "b.id");
+        String sql =
+                "SELECT a.id, b.id FROM shops a FULL JOIN shops b ON a.boss = b.id WHERE %s ORDER"
+                    + " BY ALL";
+        same(
+                both.where(column("a._key").eq("28").or(column("a._key").eq("30")))
+                        .select("a.id", "b.id")
+                        .orderBy()
+                        .list(queries),
+                sql.formatted("a._key IN ('28', '30')"));
+        same(
+                both.where(column("b.boss").le(150)).select("a.id", "b.id").orderBy().list(queries),
+                sql.formatted("b.boss <= 150"));
     }
 
     /// Compares rows in order; floating-point numbers to nine digits.

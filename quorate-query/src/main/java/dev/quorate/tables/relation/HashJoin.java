@@ -4,7 +4,9 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.SpillBuffer;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
+import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Tuple;
+import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,11 @@ final class HashJoin {
     private final Pair pair = new Pair();
     private final Map<Object, Entry> table = new HashMap<>();
     private final Reservation memory;
+
+    /// The position of the first left key if it is an integer; otherwise -1.
+    private final int leftInteger;
+
+    private boolean hasSpilled;
     private int pairs;
 
     private static final class Entry {
@@ -73,13 +81,42 @@ final class HashJoin {
         leftWidth = left.size();
         rightWidth = right.size();
         leftKeys = new KeyColumns(step.leftKeys(), left);
+        int first = Column.indexOf(left, step.leftKeys().getFirst());
+        leftInteger = left.get(first).type() == ValueType.LONG ? first : -1;
         rightKeys = new KeyColumns(step.rightKeys(), right);
         condition = step.condition().test(PlanNode.concat(left, right));
         memory = new Reservation(budget);
     }
 
+    /// @param needed the conditions of the left side, to which the join may add its keys
+    void join(Pushdown needed, Function<Pushdown, RowProducer> left, RowProducer right) {
+        join(rows -> left.apply(hasSpilled ? needed : withKeys(needed)).forEach(rows), right, 0);
+    }
+
+    /// A semi-join reduction: the scan of the left side skips most rows without a match. The filter
+    /// is within [#ENTRY_BYTES].
+    private Pushdown withKeys(Pushdown needed) {
+        if (leftInteger < 0 || returnsUnmatchedLeft()) {
+            return needed;
+        }
+        KeyBitmap keys = new KeyBitmap(table.size());
+        for (Object key : table.keySet()) {
+            if ((key instanceof Tuple several ? several.get(0) : key) instanceof Long first) {
+                keys.add(first);
+            }
+        }
+        return needed.with(new ScanFilter.IntegerTest(leftInteger, keys));
+    }
+
+    private boolean returnsUnmatchedLeft() {
+        return switch (kind) {
+            case INNER, RIGHT, SEMI -> false;
+            case LEFT, FULL, ANTI -> true;
+        };
+    }
+
     /// @param depth how often the rows have been divided
-    void join(RowProducer left, RowProducer right, int depth) {
+    private void join(RowProducer left, RowProducer right, int depth) {
         List<SpillBuffer> spilled = new ArrayList<>(1);
         Consumer<RowValues> spill =
                 row ->
@@ -89,6 +126,7 @@ final class HashJoin {
                                         Values.encode(row, rightWidth));
         right.forEach(row -> {
             if (spilled.isEmpty() && !tryAdd(row)) {
+                hasSpilled = true;
                 spilled.add(budget.newBuffer());
                 drain(entry -> spill.accept(entry.row));
             }
@@ -98,7 +136,7 @@ final class HashJoin {
         });
         if (spilled.isEmpty()) {
             left.forEach(row -> endLeft(row, probe(row)));
-            drain(this::endRight);
+            endBlock();
             return;
         }
         try (SpillBuffer buckets = spilled.getFirst()) {
@@ -137,7 +175,7 @@ final class HashJoin {
                             flags.add((matched.size() - before) / Byte.SIZE);
                             position[0]++;
                         });
-                        drain(this::endRight);
+                        endBlock();
                     };
             right.forEach(row -> {
                 while (!tryAdd(row)) {
@@ -189,21 +227,21 @@ final class HashJoin {
     }
 
     private void endLeft(RowValues row, boolean isMatched) {
-        boolean isReturned =
-                switch (kind) {
-                    case INNER, RIGHT -> false;
-                    case LEFT, FULL, ANTI -> !isMatched;
-                    case SEMI -> isMatched;
-                };
-        if (isReturned) {
+        if (isMatched ? kind == JoinKind.SEMI : returnsUnmatchedLeft()) {
             out.accept(pair.of(row, NULLS));
         }
     }
 
-    private void endRight(Entry entry) {
-        if (kind.preservesRight() && !entry.isMatched) {
-            out.accept(pair.of(NULLS, entry.row));
+    /// Emits the right rows without a match, if the join returns them, and empties the table.
+    private void endBlock() {
+        if (!kind.preservesRight()) {
+            table.clear();
         }
+        drain(entry -> {
+            if (!entry.isMatched) {
+                out.accept(pair.of(NULLS, entry.row));
+            }
+        });
     }
 
     /// Visits all entries, and empties the table.

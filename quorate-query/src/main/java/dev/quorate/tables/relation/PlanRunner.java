@@ -3,26 +3,29 @@ package dev.quorate.tables.relation;
 import dev.quorate.query.Budget;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
+import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.types.VShardSet;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Runs a plan on one thread.
 ///
 /// @param leaves produces the rows of each [PlanNode.Scan] and [PlanNode.Input]
-record PlanRunner(Function<PlanNode, RowProducer> leaves, Budget budget) {
+record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget budget) {
     static Scannable.Cursor open(
-            Scannable view, VShardSet mask, PlanNode.Scan scan, Budget budget) {
-        return view.scan(scan.table(), mask.intersection(scan.vshards()), budget);
+            Scannable view, VShardSet mask, PlanNode.Scan scan, ScanFilter filter, Budget budget) {
+        return view.scan(scan.table(), mask.intersection(scan.vshards()), filter, budget);
     }
 
     /// The rows of a scan in one view.
-    static RowProducer scan(Scannable view, VShardSet mask, PlanNode scan, Budget budget) {
+    static RowProducer scan(
+            Scannable view, VShardSet mask, PlanNode leaf, Pushdown needed, Budget budget) {
+        PlanNode.Scan scan = (PlanNode.Scan) leaf;
         return consumer -> {
-            Scannable.Cursor rows = open(view, mask, (PlanNode.Scan) scan, budget);
+            Scannable.Cursor rows = open(view, mask, scan, needed.filterOf(scan), budget);
             while (rows.next()) {
                 consumer.accept(rows);
             }
@@ -30,13 +33,21 @@ record PlanRunner(Function<PlanNode, RowProducer> leaves, Budget budget) {
     }
 
     void run(PlanNode node, Consumer<RowValues> out) {
+        run(node, Pushdown.NONE, out);
+    }
+
+    private void run(PlanNode node, Pushdown needed, Consumer<RowValues> out) {
         switch (node) {
-            case PlanNode.Scan _, PlanNode.Input _ -> leaves.apply(node).forEach(out);
-            case PlanNode.Filter _, PlanNode.Project _ -> run(node.core(), pipe(node, out));
-            case PlanNode.Union union -> union.inputs().forEach(side -> run(side, out));
+            case PlanNode.Scan _, PlanNode.Input _ -> leaves.apply(node, needed).forEach(out);
+            case PlanNode.Filter _, PlanNode.Project _ ->
+                    run(node.core(), needed.atCore(node), pipe(node, out));
+            case PlanNode.Union union -> union.inputs().forEach(side -> run(side, needed, out));
             case PlanNode.Join join ->
                     new HashJoin(join, budget, out)
-                            .join(rowsOf(join.left()), rowsOf(join.right()), 0);
+                            .join(
+                                    needed.below(join, 0),
+                                    probed -> rows -> run(join.left(), probed, rows),
+                                    rows -> run(join.right(), needed.below(join, 1), rows));
             case PlanNode.Sort sort -> new RowSorter(sort, budget).run(rowsOf(sort.input()), out);
             case PlanNode.Group group -> {
                 switch (group.phase()) {

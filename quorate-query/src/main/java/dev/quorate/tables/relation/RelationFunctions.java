@@ -106,7 +106,9 @@ public final class RelationFunctions {
     private static SmallResult gather(
             Scannable view, VShardSet mask, PlanNode plan, Budget budget) {
         PlanRunner runner =
-                new PlanRunner(leaf -> PlanRunner.scan(view, mask, leaf, budget), budget);
+                new PlanRunner(
+                        (leaf, needed) -> PlanRunner.scan(view, mask, leaf, needed, budget),
+                        budget);
         return collect(
                 plan,
                 Math.min(MEMORY_BYTES_MAX, budget.bytesMax() / 64),
@@ -140,7 +142,7 @@ public final class RelationFunctions {
         List<Column> columns = stage.plan().columns();
         KeyColumns keys = new KeyColumns(stage.keys(), columns);
         long[] count = {0};
-        new PlanRunner(leaf -> rowsOf(leaf, here, stage), here.budget())
+        new PlanRunner((leaf, needed) -> rowsOf(leaf, needed, here, stage), here.budget())
                 .run(
                         stage.plan(),
                         row -> {
@@ -154,7 +156,7 @@ public final class RelationFunctions {
         return count[0];
     }
 
-    private static RowProducer rowsOf(PlanNode leaf, Partition here, Stage stage) {
+    private static RowProducer rowsOf(PlanNode leaf, Pushdown needed, Partition here, Stage stage) {
         if (leaf instanceof PlanNode.Input input) {
             return RowProducer.decoding(here.input(stage.inputs().indexOf(input.exchange())));
         }
@@ -162,7 +164,8 @@ public final class RelationFunctions {
                 here.forEachView(
                         Scannable.class,
                         (view, mask) ->
-                                PlanRunner.scan(view, mask, leaf, here.budget()).forEach(consumer));
+                                PlanRunner.scan(view, mask, leaf, needed, here.budget())
+                                        .forEach(consumer));
     }
 
     /// Lists the rows of filters and projections of a scan.
@@ -189,8 +192,10 @@ public final class RelationFunctions {
 
         @Override
         public Iterator<Tuple> run(Scannable view, VShardSet mask, PlanNode plan, Budget budget) {
+            PlanNode.Scan scan = (PlanNode.Scan) plan.core();
             Scannable.Cursor rows =
-                    PlanRunner.open(view, mask, (PlanNode.Scan) plan.core(), budget);
+                    PlanRunner.open(
+                            view, mask, scan, Pushdown.NONE.atCore(plan).filterOf(scan), budget);
             int width = plan.columns().size();
             List<Tuple> found = new ArrayList<>(1);
             Consumer<RowValues> pipe =

@@ -17,7 +17,7 @@ final class RelationRun {
 
     static Stream<Tuple> start(PlanNode whole, Queries asked) {
         whole.all().flatMap(PlanNode::expressions).forEach(one -> one.requireSupported(asked));
-        PlanNode plan = PlacementCheck.widen(ColumnPruning.of(whole), asked);
+        PlanNode plan = Pushdown.narrowScans(PlacementCheck.widen(ColumnPruning.of(whole), asked));
         Queries queries =
                 Relation.narrow(
                         asked,
@@ -71,7 +71,7 @@ final class RelationRun {
         int width = plan.columns().size();
         List<Tuple> rows = new ArrayList<>();
         try {
-            new PlanRunner(_ -> gathered.rows()::forEach, CallerBudget.INSTANCE)
+            new PlanRunner((_, _) -> gathered.rows()::forEach, CallerBudget.INSTANCE)
                     .run(
                             local(plan, new PlanNode.Input(0, remote.columns())),
                             row -> rows.add(Tuple.copyOf(row, width)));

@@ -3,8 +3,11 @@ package dev.quorate.tables.store;
 import dev.quorate.api.DelayedView;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
+import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Row;
+import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
@@ -12,6 +15,8 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,11 +25,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.SortedDocValues;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +39,22 @@ import org.jspecify.annotations.Nullable;
 /// The rows of one group at one log index. Its reader opens once the indexing threads have reached
 /// that index. Thread-safe.
 final class TableView implements Scannable, Indexed, DelayedView {
+    private static final int BATCH_ROWS = 512;
     private static final int ROWS_PER_CHECK = 4_096;
+
+    /// What [#requireReadable] has checked: searches in succession need it again.
+    ///
+    /// @param documents of each segment
+    private record CheckedRows(Table table, VShardSet vshards, List<FixedBitSet> documents) {
+        boolean isOf(Table asked, VShardSet mask) {
+            return table.equals(asked) && vshards.equals(mask);
+        }
+    }
 
     private final CompletableFuture<DirectoryReader> reader;
     private final DocumentSets sets;
     private final Declarations declarations;
+    private volatile @Nullable CheckedRows lastChecked;
     private final AtomicInteger users = new AtomicInteger(1);
 
     /// @param reader the view takes over one reference of it
@@ -76,6 +94,10 @@ final class TableView implements Scannable, Indexed, DelayedView {
     @Override
     public FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)
             throws IOException {
+        CheckedRows known = lastChecked;
+        if (known != null && known.isOf(table, vshards)) {
+            return known.documents().get(segment.ord);
+        }
         DocumentSets.Found found = sets.of(segment.reader(), table.name(), vshards);
         // rows from before cluster version 5 have only their own declaration
         found.written().forEach(written -> TableEvolution.requireColumns(written, table));
@@ -98,10 +120,16 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     @Override
     public void requireReadable(Table table, VShardSet vshards) throws IOException {
-        requireDeclared(table, vshards);
-        for (LeafReaderContext segment : reader().leaves()) {
-            var _ = documents(segment, table, vshards);
+        CheckedRows known = lastChecked;
+        if (known != null && known.isOf(table, vshards)) {
+            return;
         }
+        requireDeclared(table, vshards);
+        List<FixedBitSet> documents = new ArrayList<>();
+        for (LeafReaderContext segment : reader().leaves()) {
+            documents.add(documents(segment, table, vshards));
+        }
+        lastChecked = new CheckedRows(table, vshards, documents);
     }
 
     @Override
@@ -137,12 +165,7 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     /// The rows of a table, each with the columns that it was written with.
     Iterator<Row> storedRows(String table, VShardSet vshards, Budget budget) {
-        Scanning rows =
-                new Scanning(
-                        reader().leaves().iterator(),
-                        new Table(table, List.of(), ""),
-                        vshards,
-                        budget);
+        FullScan rows = new FullScan(new Table(table, List.of(), ""), vshards, List.of(), budget);
         return Stream.generate(rows::next)
                 .takeWhile(hasRow -> hasRow)
                 .map(_ -> rows.row().asWritten())
@@ -157,13 +180,17 @@ final class TableView implements Scannable, Indexed, DelayedView {
     /// The values of the row with a key; null if there is none.
     @Nullable Tuple find(Table table, String key) {
         requireDeclared(table, VShardSet.of(List.of(Table.vshardOf(key))));
+        SegmentRows row = lookUp(table, key);
+        return row == null ? null : Tuple.copyOf(row, table.columns().size());
+    }
+
+    private @Nullable SegmentRows lookUp(Table table, String key) {
         try {
             SegmentRows row = RowDocuments.find(reader(), table, key);
-            if (row == null) {
-                return null;
+            if (row != null) {
+                TableEvolution.requireColumns(row.declaration(), table);
             }
-            TableEvolution.requireColumns(row.declaration(), table);
-            return Tuple.copyOf(row, table.columns().size());
+            return row;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -171,59 +198,138 @@ final class TableView implements Scannable, Indexed, DelayedView {
 
     @Override
     public Cursor scan(Table table, VShardSet vshards, Budget budget) {
-        requireDeclared(table, vshards);
-        return new Scanning(reader().leaves().iterator(), table, vshards, budget);
+        return scan(table, vshards, ScanFilter.NONE, budget);
     }
 
-    private final class Scanning implements Cursor {
-        private final Iterator<LeafReaderContext> leaves;
+    @Override
+    public Cursor scan(Table table, VShardSet vshards, ScanFilter filter, Budget budget) {
+        requireDeclared(table, vshards);
+        List<String> keys = filter.keys();
+        return keys == null
+                ? new FullScan(table, vshards, filter.tests(), budget)
+                : new KeyScan(table, vshards, keys.iterator(), budget);
+    }
+
+    /// Lists the rows with given keys.
+    private final class KeyScan extends SegmentCursor {
         private final Table table;
         private final VShardSet vshards;
+        private final Iterator<String> keys;
         private final Budget budget;
-        private long[] words = {};
-        private int word = -1;
-        private long bits;
-        private int count;
-        private @Nullable SegmentRows row;
 
-        Scanning(
-                Iterator<LeafReaderContext> leaves, Table table, VShardSet vshards, Budget budget) {
-            this.leaves = leaves;
+        KeyScan(Table table, VShardSet vshards, Iterator<String> keys, Budget budget) {
             this.table = table;
             this.vshards = vshards;
+            this.keys = keys;
             this.budget = budget;
         }
 
         @Override
         public boolean next() {
-            while (bits == 0) {
-                if (++word < words.length) {
-                    bits = words[word];
-                } else if (leaves.hasNext()) {
-                    open(leaves.next());
-                } else {
-                    return false;
+            row = null;
+            while (row == null && keys.hasNext()) {
+                String key = keys.next();
+                // the term of a string with half a surrogate pair would be that of another key
+                if (vshards.contains(Table.vshardOf(key).value())
+                        && StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
+                    budget.check();
+                    row = lookUp(table, key);
                 }
             }
-            row().moveTo(word * Long.SIZE + Long.numberOfTrailingZeros(bits));
-            bits &= bits - 1;
-            if (++count % ROWS_PER_CHECK == 0) {
-                budget.check();
-            }
-            return true;
+            return row != null;
+        }
+    }
+
+    /// Lists the rows of all segments. It tests integers for a batch of documents at a time.
+    private final class FullScan extends SegmentCursor {
+        private final Iterator<LeafReaderContext> leaves = reader().leaves().iterator();
+        private final Table table;
+        private final VShardSet vshards;
+        private final List<ScanFilter.IntegerTest> tests;
+        private final Budget budget;
+        private final NumericDocValues[] tested;
+        private final int[] batch = new int[BATCH_ROWS];
+        private long[] words = {};
+        private int word;
+        private int count;
+        private int position;
+        private int uncheckedRows;
+
+        FullScan(
+                Table table, VShardSet vshards, List<ScanFilter.IntegerTest> tests, Budget budget) {
+            this.table = table;
+            this.vshards = vshards;
+            this.tests = tests;
+            this.budget = budget;
+            tested = new NumericDocValues[tests.size()];
         }
 
-        private void open(LeafReaderContext leaf) {
+        @Override
+        public boolean next() {
             try {
-                words = documents(leaf, table, vshards).getBits();
+                while (position == count) {
+                    if (word < words.length) {
+                        fillBatch();
+                    } else if (leaves.hasNext()) {
+                        open(leaves.next());
+                    } else {
+                        return false;
+                    }
+                }
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
-            word = -1;
-            row = new SegmentRows(leaf.reader(), table);
+            row().moveTo(batch[position++]);
+            return true;
         }
 
-        private SegmentRows row() {
+        private void open(LeafReaderContext leaf) throws IOException {
+            words = documents(leaf, table, vshards).getBits();
+            word = 0;
+            row = new SegmentRows(leaf.reader(), table);
+            for (int i = 0; i < tested.length; i++) {
+                Column column = table.columns().get(tests.get(i).column());
+                tested[i] = DocValues.getNumeric(leaf.reader(), LuceneFields.name(table, column));
+            }
+        }
+
+        private void fillBatch() throws IOException {
+            int found = 0;
+            for (; word < words.length && found + Long.SIZE <= batch.length; word++) {
+                for (long bits = words[word]; bits != 0; bits &= bits - 1) {
+                    batch[found++] = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
+                }
+            }
+            uncheckedRows += found;
+            if (uncheckedRows >= ROWS_PER_CHECK) {
+                uncheckedRows = 0;
+                budget.check();
+            }
+            for (int i = 0; i < tested.length; i++) {
+                found = keepPassing(found, tested[i], tests.get(i).passes());
+            }
+            count = found;
+            position = 0;
+        }
+
+        private int keepPassing(int found, NumericDocValues values, LongPredicate passes)
+                throws IOException {
+            int kept = 0;
+            for (int i = 0; i < found; i++) {
+                int document = batch[i];
+                if (values.advanceExact(document) && passes.test(values.longValue())) {
+                    batch[kept++] = document;
+                }
+            }
+            return kept;
+        }
+    }
+
+    /// A cursor whose values are those of a segment's reader.
+    private abstract static class SegmentCursor implements Cursor {
+        @Nullable SegmentRows row;
+
+        final SegmentRows row() {
             return Objects.requireNonNull(row);
         }
 

@@ -31,6 +31,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -243,8 +245,49 @@ class OneNodeTest {
         assertThat(lastIndex(receipts.getLast()) - lastIndex(receipts.getFirst())).isLessThan(19);
     }
 
+    @Test
+    void aLookupAsksOnlyTheVShardsOfItsKeys() {
+        Table named = Table.of("named", Column.integer("n"));
+        client.put(named, List.of(named.row("a", 1), named.row("b", 2), named.row("c", 3)));
+        client.put(named, named.row("a", 4));
+        client.delete(named, List.of("b"));
+        List<Receipt> receipts = new ArrayList<>();
+        Relation two = Relation.of(named).where(column("_key").in(List.of("a", "b")));
+
+        assertThat(two.list(queries.onReceipt(receipts::add))).containsExactly(named.row("a", 4));
+
+        assertThat(receipts.getLast().vshards().toList())
+                .containsExactlyInAnyOrder(Table.vshardOf("a"), Table.vshardOf("b"));
+        assertThat(two.where(column("_key").eq("c")).count(queries)).isZero();
+    }
+
     private static long lastIndex(Receipt receipt) {
         return receipt.parts().stream().mapToLong(part -> part.at().index()).sum();
+    }
+
+    @Test
+    void textsWithManyEqualScoresEqualOneIndexInLargeAndSmallSegments() {
+        Table notes = Table.of("notes", Column.englishText("text"), Column.integer("n"));
+        SortedMap<String, String> texts = new TreeMap<>();
+        List<Row> rows = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            String text = "common ".repeat(1 + i % 3) + "half" + i % 2 + " rare" + i % 97;
+            rows.add(notes.row(i < 400 ? "n" + i : "{large}" + i, text, i));
+            texts.put(rows.getLast().key(), text);
+        }
+        client.put(notes, rows);
+        OneIndex index = new OneIndex(texts);
+        Text text = Text.of(notes, "text");
+
+        for (String words :
+                List.of("common", "half0 half1", "rare5 common", "rare1 rare2 half1 half1")) {
+            index.check(text.search(queries, words, 10), words);
+        }
+        // rows that the filter rejects must not raise the threshold
+        assertThat(
+                        text.where(column("n").in(List.of(0, 1, 3, 402)))
+                                .search(queries, "rare5 common", 4))
+                .hasSize(4);
     }
 
     @Test

@@ -24,8 +24,15 @@ import org.apache.lucene.util.FixedBitSet;
 /// @param position of the searched column
 /// @param fetched how many of the first columns a hit has
 /// @param count most hits
+/// @param top not sent: a node decodes a request once per reply, so its groups share this
 record SearchRequest(
-        Table table, int position, int fetched, Expr filter, int count, Bytes parameters) {
+        Table table,
+        int position,
+        int fetched,
+        Expr filter,
+        int count,
+        Bytes parameters,
+        TopScores top) {
     static final Codec<SearchRequest> FORMAT =
             Formats.of(
                     (out, one) ->
@@ -68,6 +75,11 @@ record SearchRequest(
                                                 new Row(columns, Values.decode(in.bytes())),
                                                 Double.longBitsToDouble(in.i64())));
                     });
+
+    SearchRequest(
+            Table table, int position, int fetched, Expr filter, int count, Bytes parameters) {
+        this(table, position, fetched, filter, count, parameters, new TopScores(count));
+    }
 
     Column column() {
         return table.columns().get(position);

@@ -97,12 +97,13 @@ final class TextStatistics {
             Indexed view, VShardSet mask, SearchRequest request, Budget budget) {
         List<Bytes> words = new BytesReader(request.parameters()).list();
         long[] counts = new long[2 + words.size()];
+        String field = request.field();
         try {
             for (LeafReaderContext segment : view.reader().leaves()) {
-                Terms terms = segment.reader().terms(request.field());
+                Terms terms = segment.reader().terms(field);
                 if (terms != null) {
                     Totals totals =
-                            lengthsOf(segment.reader(), request.field(), terms, budget)
+                            lengthsOf(segment.reader(), field, terms, budget)
                                     .within(view.documents(segment, request.table(), mask));
                     counts[0] += totals.rows();
                     counts[1] += totals.terms();

@@ -53,10 +53,21 @@ public record QueryRequest(
     /// Opens a view of each group, and runs an operation on them.
     ///
     /// @param snapshot the snapshot whose views are used; 0 for new ones
-    /// @param operation null to keep the views for a job
+    /// @param operation null for none
+    /// @param keepsViews for a job; together with an operation it needs cluster version 5
     public record Read(
-            List<GroupPart> groups, ReadLevel level, long snapshot, @Nullable Named operation)
-            implements Work {}
+            List<GroupPart> groups,
+            ReadLevel level,
+            long snapshot,
+            @Nullable Named operation,
+            boolean keepsViews)
+            implements Work {
+        /// Keeps the views exactly if there is no operation.
+        public Read(
+                List<GroupPart> groups, ReadLevel level, long snapshot, @Nullable Named operation) {
+            this(groups, level, snapshot, operation, operation == null);
+        }
+    }
 
     /// Runs a [dev.quorate.query.NodeOperation].
     public record OnNode(Named operation) implements Work {}
@@ -113,18 +124,7 @@ public record QueryRequest(
 
     private static Work readWork(BytesReader in) {
         return switch (in.below(5)) {
-            case 0 ->
-                    new Read(
-                            Formats.readAll(
-                                    in,
-                                    _ ->
-                                            new GroupPart(
-                                                    new GroupId(in.i64()),
-                                                    new VShardSet(in.bytes()),
-                                                    in.i64())),
-                            readLevel(in),
-                            in.i64(),
-                            in.below(2) == 0 ? null : readNamed(in));
+            case 0 -> readRead(in);
             case 1 -> new OnNode(readNamed(in));
             case 2 -> new OnViews(in.i64(), readNamed(in));
             case 3 ->
@@ -166,10 +166,25 @@ public record QueryRequest(
                     throw new IllegalArgumentException("a view has the newest state only");
         }
         Named operation = read.operation();
-        out.i64(read.snapshot()).u8(operation == null ? 0 : 1);
+        out.i64(read.snapshot()).u8(operation == null ? 0 : read.keepsViews() ? 2 : 1);
         if (operation != null) {
             writeNamed(out, operation);
         }
+    }
+
+    private static Read readRead(BytesReader in) {
+        List<GroupPart> groups =
+                Formats.readAll(
+                        in,
+                        _ ->
+                                new GroupPart(
+                                        new GroupId(in.i64()),
+                                        new VShardSet(in.bytes()),
+                                        in.i64()));
+        ReadLevel level = readLevel(in);
+        long snapshot = in.i64();
+        int form = in.below(3);
+        return new Read(groups, level, snapshot, form == 0 ? null : readNamed(in), form != 1);
     }
 
     private static ReadLevel readLevel(BytesReader in) {

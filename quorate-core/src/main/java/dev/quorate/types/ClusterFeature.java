@@ -66,6 +66,8 @@ public enum ClusterFeature {
     CALENDAR_PERIODS(ClusterVersion.V5),
     /// Views that are validated as one cut, in place of locks.
     VALIDATED_CUTS(ClusterVersion.V5),
+    /// Jobs whose first gather travels with the request for their views.
+    PREFETCHED_GATHERS(ClusterVersion.V5),
     /// Rows of corrected Redis commands, which backups and archives may contain.
     CORRECTED_ROWS(ClusterVersion.V5),
     /// Redis writes that name the largest reply for which their client has memory.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
@@ -60,6 +61,18 @@ class CallEndpointTest {
         assertThat(receiver.step(11 * SECOND, new CallEndpoint.Input.Tick()))
                 .containsExactly(new CallEndpoint.Effect.Ended(201));
         assertThat(receiver.isIdle()).isTrue();
+    }
+
+    @Test
+    void aReadMayRunAFunctionAndKeepItsViews() {
+        var function = new QueryRequest.Named("f", 1, Bytes.EMPTY);
+        var read = new QueryRequest.Read(List.of(), ReadLevel.LOCAL, 0, function, true);
+        var request = new QueryRequest(1, 2, 3, 4, "", read);
+        BytesWriter expected = new BytesWriter().i64(1).i64(2).i64(3).i64(4).text("").u8(0);
+        expected.i32(0).u8(3).i64(0).u8(2).text("f").i32(1).i32(0);
+
+        assertThat(request.encode()).isEqualTo(expected.finish());
+        assertThat(QueryRequest.decode(request.encode())).isEqualTo(request);
     }
 
     @Test

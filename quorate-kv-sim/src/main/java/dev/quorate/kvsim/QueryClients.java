@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -217,7 +218,11 @@ final class QueryClients {
                     racing = process;
                     Runnable release = program.holdFramesFor(random.pick(program.nodes()));
                     try {
-                        race(process);
+                        if (random.chance(0.25)) {
+                            raceInOneGroup(process);
+                        } else {
+                            race(process);
+                        }
                     } finally {
                         release.run();
                         racing = null;
@@ -245,6 +250,30 @@ final class QueryClients {
         }
     }
 
+    /// The view of one group waits for a transaction, while a second one commits elsewhere and a
+    /// write follows that.
+    private void raceInOneGroup(StoreProcess process) {
+        VShardSet vshards = vshardsOfAnyGroup(process);
+        List<String> here = KEYS.stream().filter(key -> vshards.containsKey(utf8(key))).toList();
+        List<String> homes = KEYS.stream().filter(key -> !here.contains(key)).toList();
+        if (here.size() >= 3 && !homes.isEmpty()) {
+            transact(process, List.of(homes.getFirst(), here.get(0)));
+            readCut(_ -> vshards);
+            transact(process, List.of(homes.getLast(), here.get(1)));
+            append(process, here.get(2));
+        }
+    }
+
+    /// Those of the written vShards that one group owns.
+    private VShardSet vshardsOfAnyGroup(StoreProcess process) {
+        List<GroupId> owners = process.node.view().groupOfVShard();
+        GroupId group = owners.get(random.pick(CommandMix.VSHARDS).value());
+        return VShardSet.of(
+                CommandMix.VSHARDS.stream()
+                        .filter(one -> owners.get(one.value()).equals(group))
+                        .toList());
+    }
+
     /// Moves a vShard, and waits a while for that.
     private void move(StoreProcess process, VShardId vshard) {
         Supplier<GroupId> owner = () -> process.node.view().groupOfVShard().get(vshard.value());
@@ -263,22 +292,19 @@ final class QueryClients {
 
     /// Reads one table or both at one moment: in all written vShards, or in those of one group.
     private void readCut() {
+        readCut(process ->
+                random.chance(0.2) ? vshardsOfAnyGroup(process) : VShardSet.of(CommandMix.VSHARDS));
+    }
+
+    private void readCut(Function<StoreProcess, VShardSet> vshards) {
         start(
                 "cut",
                 process -> {
-                    List<GroupId> owners = process.node.view().groupOfVShard();
-                    GroupId group = owners.get(random.pick(CommandMix.VSHARDS).value());
-                    boolean isOneGroup = random.chance(0.3);
-                    List<VShardId> asked =
-                            CommandMix.VSHARDS.stream()
-                                    .filter(one ->
-                                            !isOneGroup || owners.get(one.value()).equals(group))
-                                    .toList();
                     List<String> tables =
                             random.chance(0.6)
                                     ? TrackedListMachine.TABLES
                                     : List.of(random.pick(TrackedListMachine.TABLES));
-                    Reading reading = new Reading(process, VShardSet.of(asked));
+                    Reading reading = new Reading(process, vshards.apply(process));
                     reading.checkOneMoment(
                             reading.all
                                     .within(Duration.ofSeconds(2))
@@ -317,8 +343,11 @@ final class QueryClients {
     }
 
     private void transact(StoreProcess process) {
-        List<String> keys =
-                List.of(random.pick(KEYS.subList(0, 4)), random.pick(KEYS.subList(4, 8)));
+        transact(
+                process, List.of(random.pick(KEYS.subList(0, 4)), random.pick(KEYS.subList(4, 8))));
+    }
+
+    private void transact(StoreProcess process, List<String> keys) {
         List<Long> items = new ArrayList<>();
         long number = ++lastNumber;
         List<Bytes> commands = keys.stream().map(key -> appending(key, number, items)).toList();
@@ -406,7 +435,11 @@ final class QueryClients {
     }
 
     private void shuffle(Reading reading) {
-        reading.check(reading.all.job(this::shuffled), VShardSet.NONE);
+        Queries queries =
+                random.nextBoolean()
+                        ? reading.all.prefetching(ItemQueries.GATHER, Bytes.EMPTY)
+                        : reading.all;
+        reading.check(queries.job(this::shuffled), VShardSet.NONE);
     }
 
     private List<Long> shuffled(Job job) {

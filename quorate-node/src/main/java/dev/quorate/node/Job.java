@@ -5,7 +5,6 @@ import dev.quorate.node.query.PartitionRows;
 import dev.quorate.node.query.RunningQuery;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.MergedIterator;
-import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;
@@ -27,9 +26,15 @@ public final class Job {
     private final RunningQuery query;
     private final List<RunningQuery.Answer> partitions;
     private final Receipt receipt;
+    private final QueryRequest.@Nullable Named prefetched;
     private int rounds;
 
-    Job(RunningQuery query, RunningQuery.Scattered opened) {
+    /// @param prefetched the gather whose results came with the views; null for none
+    Job(
+            RunningQuery query,
+            RunningQuery.Scattered opened,
+            QueryRequest.@Nullable Named prefetched) {
+        this.prefetched = prefetched;
         this.query = query;
         partitions = opened.answers();
         receipt = opened.receipt();
@@ -52,8 +57,12 @@ public final class Job {
 
     /// Runs an operation on all views.
     public <Q, P> P gather(GatherOperation<?, Q, P> operation, Q request) {
-        List<RunningQuery.Answer> answers = onViews(operation, request);
-        answers.forEach(query::finish);
+        QueryRequest.Named named = query.named(operation, request);
+        List<RunningQuery.Answer> answers = partitions;
+        if (!named.equals(prefetched)) {
+            answers = onViews(named);
+            answers.forEach(query::finish);
+        }
         return Queries.combine(
                         answers,
                         operation,
@@ -103,7 +112,7 @@ public final class Job {
 
     /// Lists the rows of a scan of all views.
     public <Q, R> Stream<R> stream(ScanOperation<?, Q, R> scan, Q request) {
-        return rowsOf(onViews(scan, request), scan.results(), scan.order(request));
+        return rowsOf(onViews(query.named(scan, request)), scan.results(), scan.order(request));
     }
 
     /// Lists all rows of an exchange.
@@ -126,8 +135,7 @@ public final class Job {
                         order));
     }
 
-    private <Q> List<RunningQuery.Answer> onViews(QueryFunction<Q, ?> function, Q request) {
-        QueryRequest.Named named = query.named(function, request);
+    private List<RunningQuery.Answer> onViews(QueryRequest.Named named) {
         return callAll(partition ->
                 new QueryRequest.OnViews(partitions.get(partition).execution(), named));
     }

@@ -19,6 +19,7 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.ScanOperation;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 public final class Queries {
     private static final Duration JOB_DEADLINE = Duration.ofMinutes(10);
     private static final Duration DEADLINE_MAX = Duration.ofDays(1);
+    private static final long PREFETCH_NANOS_MAX = 1_000_000_000;
     private static final int RESTARTS_MAX = 2;
     private static final int CAUSES_SHOWN = 3;
     private static final int TRACE_LENGTH_MAX = 512;
@@ -158,6 +160,14 @@ public final class Queries {
     /// @hidden
     public Queries readingOnly(List<String> tables) {
         return with(changed -> changed.tables = List.copyOf(tables));
+    }
+
+    /// Announces a short gather with a small result that each job will run. It may then travel with
+    /// the request for the views, which saves a round trip.
+    ///
+    /// @hidden
+    public <Q> Queries prefetching(GatherOperation<?, Q, ?> operation, Q request) {
+        return with(changed -> changed.prefetched = QueryRequest.Named.of(operation, request));
     }
 
     /// A lower memory limit on each node than half of `queries.memory`.
@@ -468,7 +478,8 @@ public final class Queries {
             boolean hasOpened = false;
             try {
                 query = begin(name, deadlineNanos);
-                Job job = open(query, deadlineNanos);
+                Job job = openPrefetching(query, deadlineNanos);
+                job = job == null ? open(query, deadlineNanos) : job;
                 hasOpened = true;
                 R result = body.apply(query, job);
                 query = null;
@@ -485,6 +496,26 @@ public final class Queries {
                 }
             }
         }
+    }
+
+    /// Null if the job must open its views by themselves, which also reports missing vShards.
+    private @Nullable Job openPrefetching(RunningQuery query, long deadlineNanos) {
+        if (options.prefetched == null
+                || options.consistency != QueryOptions.Consistency.EACH_VSHARD
+                || options.snapshot != null
+                || !ClusterFeature.PREFETCHED_GATHERS.isIn(clusterVersion())) {
+            return null;
+        }
+        long nowNanos = host.scheduler().nanos();
+        long untilNanos = nowNanos + Math.min(PREFETCH_NANOS_MAX, (deadlineNanos - nowNanos) / 2);
+        RunningQuery.Scattered opened =
+                query.await(query.open(options.level, untilNanos, options.prefetched));
+        if (!opened.missing().isEmpty()) {
+            opened.answers().forEach(query::finish);
+            return null;
+        }
+        options.receipts.accept(opened.receipt());
+        return new Job(query, opened, options.prefetched);
     }
 
     private Job open(RunningQuery query, long deadlineNanos) {
@@ -504,7 +535,7 @@ public final class Queries {
             throw new QueryFailure(incomplete(opened.missing()));
         }
         options.receipts.accept(opened.receipt());
-        return new Job(query, opened);
+        return new Job(query, opened, /* prefetched= */ null);
     }
 
     /// Null if there are no transactions, and the query does not demand them.

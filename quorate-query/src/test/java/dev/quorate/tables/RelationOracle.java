@@ -220,11 +220,11 @@ final class RelationOracle implements AutoCloseable {
                         .orderBy()
                         .list(queries),
                 "SELECT * FROM shops WHERE _key IN ('21', '22', '23', '7') AND boss >= 0 ORDER BY"
-                    + " _key");
+                        + " _key");
         Relation both = shops.as("a").join(JoinKind.FULL, shops.as("b"), "a.boss", "b.id");
         String sql =
                 "SELECT a.id, b.id FROM shops a FULL JOIN shops b ON a.boss = b.id WHERE %s ORDER"
-                    + " BY ALL";
+                        + " BY ALL";
         same(
                 both.where(column("a._key").eq("28").or(column("a._key").eq("30")))
                         .select("a.id", "b.id")

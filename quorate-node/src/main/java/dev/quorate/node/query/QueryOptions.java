@@ -1,6 +1,7 @@
 package dev.quorate.node.query;
 
 import dev.quorate.api.ReadLevel;
+import dev.quorate.gather.QueryRequest;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardSet;
@@ -31,6 +32,7 @@ public final class QueryOptions {
     public List<Receipt> notBefore = List.of();
     public Consistency consistency = Consistency.EACH_VSHARD;
     public List<String> tables = List.of();
+    public QueryRequest.@Nullable Named prefetched;
     public @Nullable AtSnapshot snapshot;
     public long memoryBytes = Long.MAX_VALUE;
     public boolean hedges = true;
@@ -49,6 +51,7 @@ public final class QueryOptions {
         copy.notBefore = notBefore;
         copy.consistency = consistency;
         copy.tables = tables;
+        copy.prefetched = prefetched;
         copy.snapshot = snapshot;
         copy.memoryBytes = memoryBytes;
         copy.hedges = hedges;

@@ -97,7 +97,11 @@ final class QueryWorker {
                 }
                 BoundOperation<?, ?, ?> operation = bind(function, named);
                 yield new SingleTask(
-                        host, execution, request, views, budget -> views.gather(operation, budget));
+                        host,
+                        execution,
+                        request,
+                        views,
+                        budget -> new QueryReply.Result(views.gather(operation, budget), 0));
             }
             case QueryRequest.RunRound run -> {
                 if (!(host.find(run.round()) instanceof Round<?, ?> round)) {

@@ -121,12 +121,27 @@ public final class RunningQuery implements AutoCloseable {
     /// Runs an operation on every requested vShard once.
     public CompletableFuture<Scattered> scatter(QueryRequest.Named operation) {
         return start(result ->
-                new Scatter(this, operation, options.level, deadlineNanos, result).start());
+                new Scatter(
+                                this,
+                                operation,
+                                /* keepsViews= */ false,
+                                options.level,
+                                deadlineNanos,
+                                result)
+                        .start());
     }
 
     /// Opens the views of a job, which the calls of the answers keep.
     public CompletableFuture<Scattered> open(ReadLevel level, long untilNanos) {
-        return start(result -> new Scatter(this, null, level, untilNanos, result).start());
+        return open(level, untilNanos, null);
+    }
+
+    /// The same, and the answers have the results of an operation unless that is null.
+    public CompletableFuture<Scattered> open(
+            ReadLevel level, long untilNanos, QueryRequest.@Nullable Named first) {
+        return start(result ->
+                new Scatter(this, first, /* keepsViews= */ true, level, untilNanos, result)
+                        .start());
     }
 
     /// Sends work to one node. The call lasts until [#finish].

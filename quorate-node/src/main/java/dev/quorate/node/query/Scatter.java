@@ -30,6 +30,7 @@ final class Scatter implements Gathering.Routes {
     private final RunningQuery query;
     private final QueryHost host;
     private final QueryRequest.@Nullable Named operation;
+    private final boolean keepsViews;
     private final CompletableFuture<RunningQuery.Scattered> result;
     private final ReadLevel askedLevel;
     private final Gathering gathering;
@@ -41,17 +42,22 @@ final class Scatter implements Gathering.Routes {
     Scatter(
             RunningQuery query,
             QueryRequest.@Nullable Named operation,
+            boolean keepsViews,
             ReadLevel level,
             long deadlineNanos,
             CompletableFuture<RunningQuery.Scattered> result) {
         this.askedLevel = level;
         this.query = query;
         this.operation = operation;
+        this.keepsViews = keepsViews;
         this.result = result;
         host = query.host;
         long nowNanos = host.scheduler().nanos();
         long delayNanos =
-                operation != null && query.options.hedges && query.options.snapshot == null
+                !keepsViews
+                                && operation != null
+                                && query.options.hedges
+                                && query.options.snapshot == null
                         ? host.hedges.delayNanos(operation.name())
                         : Long.MAX_VALUE;
         gathering =
@@ -136,7 +142,7 @@ final class Scatter implements Gathering.Routes {
             case Gathering.Effect.Accept(int request) -> {
                 RunningQuery.Answer answer = Objects.requireNonNull(answers.remove(request));
                 accepted.add(answer);
-                if (operation != null) {
+                if (!keepsViews) {
                     query.budget.reserve(((QueryReply.Result) answer.reply()).value().length());
                     query.finishNow(answer.call());
                 }
@@ -148,7 +154,7 @@ final class Scatter implements Gathering.Routes {
             case Gathering.Effect.Done(Receipt receipt, var missing) -> {
                 host.count(QueryHost.Event.RETRY, receipt.retries());
                 host.count(QueryHost.Event.HEDGE, receipt.hedges());
-                if (operation != null && missing.isEmpty()) {
+                if (!keepsViews && operation != null && missing.isEmpty()) {
                     host.hedges.completed(
                             operation.name(), host.scheduler().nanos() - query.sinceNanos);
                 }
@@ -173,7 +179,7 @@ final class Scatter implements Gathering.Routes {
                                                         receipt -> receipt.stampMicrosOf(vshards))
                                                 .max()
                                                 .orElse(0))));
-        var work = new QueryRequest.Read(parts, level(), snapshotViews(), operation);
+        var work = new QueryRequest.Read(parts, level(), snapshotViews(), operation, keepsViews);
         calls.put(
                 ask.request(),
                 query.begin(

@@ -23,8 +23,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the views of some groups. It either runs an operation on each, or keeps them as one
-/// partition of a job.
+/// Opens the views of some groups. It runs an operation on each, keeps them as one partition of a
+/// job, or does both.
 final class ViewsTask extends QueryTask {
     private final QueryRequest.Read read;
     private final @Nullable BoundOperation<?, ?, ?> operation;
@@ -67,7 +67,9 @@ final class ViewsTask extends QueryTask {
                         Outcome.Code.NOT_LEADER,
                         view.self() + " has no replica of " + part.group());
             } else {
-                GroupRead one = new GroupRead(this, part, read.snapshot(), operation);
+                GroupRead one =
+                        new GroupRead(
+                                this, part, read.snapshot(), read.keepsViews() ? null : operation);
                 all.add(one);
                 pending++;
                 one.start(read.level(), outcome -> answered(one, outcome));
@@ -97,7 +99,7 @@ final class ViewsTask extends QueryTask {
     }
 
     private void serve(GroupRead one, Outcome.Applied applied) {
-        if (operation == null) {
+        if (operation == null || read.keepsViews()) {
             if (one.view() == null) {
                 fail(
                         QueryFailure.permanent(
@@ -149,7 +151,9 @@ final class ViewsTask extends QueryTask {
                             : Bytes.EMPTY;
             send(new QueryReply.Result(value, 0, served, refused).encode());
         } else {
-            replyWith(() -> new QueryReply.Result(operation.finish(), 0, served, refused));
+            whenReady(() ->
+                    replyWith(() ->
+                            new QueryReply.Result(gather(operation, budget), 0, served, refused)));
         }
     }
 
@@ -176,12 +180,13 @@ final class ViewsTask extends QueryTask {
 
     // ---- on query threads ----
 
-    QueryReply gather(BoundOperation<?, ?, ?> bound, Budget limits) {
+    /// Adds the views that it keeps to the result of an operation, and returns that.
+    Bytes gather(BoundOperation<?, ?, ?> bound, Budget limits) {
         for (GroupRead one : kept) {
             limits.check();
             one.addTo(bound, limits);
         }
-        return new QueryReply.Result(bound.finish(), 0);
+        return bound.finish();
     }
 
     /// Runs work that reads the views.

@@ -54,16 +54,13 @@ public final class Text {
         InvalidInput.requireRange("different words", words.size(), 0, WORDS_MAX);
         List<Bytes> terms = List.copyOf(words.keySet());
         selection.filter().requireSupported(queries);
+        SearchRequest statistics = selection.request(count, new BytesWriter().list(terms).finish());
         List<Hit> negated =
                 SCORE.ask(
-                        queries,
+                        queries.prefetching(TextStatistics.COUNT, statistics),
                         "quorate.text",
                         job -> {
-                            List<Long> counts =
-                                    job.gather(
-                                            TextStatistics.COUNT,
-                                            selection.request(
-                                                    count, new BytesWriter().list(terms).finish()));
+                            List<Long> counts = job.gather(TextStatistics.COUNT, statistics);
                             BytesWriter out =
                                     new BytesWriter().i64(counts.get(0)).i64(counts.get(1));
                             for (int i = 0; i < terms.size(); i++) {

@@ -38,6 +38,8 @@ run_java() { # run_java JAR LIBRARIES MAIN ARGUMENT...: replaces this shell by a
         -XX:+ExitOnOutOfMemoryError "${fast[@]}")
     memory=-Xmx1g
     [[ "$own $inherited" =~ $collector ]] || memory+=' -XX:+UseSerialGC'
+    # An import waits for the cluster, and the optimizing compiler would take more CPU than it saves.
+    [ "$main ${1:-}" != "dev.quorate.app.Main import" ] || memory+=' -XX:TieredStopAtLevel=1'
     if [ "$main ${1:-}" = "dev.quorate.app.Main start" ]; then
         # A node's heap and collector follow from its settings, which a short-lived JVM reads: docs/adr/0059.
         # That one runs without the user's options, so that agents do not start twice.

@@ -86,6 +86,7 @@ class ImportExportTest {
             """;
 
     @TempDir private Path directory;
+    private final FreePorts ports = new FreePorts(new Random());
     private LocalRedis source;
     private LocalRedis target;
     private StringWriter output;
@@ -212,21 +213,17 @@ class ImportExportTest {
         useSource(program);
         source.run(SMALL_KEYS);
         source.client().eval(LARGE_KEYS);
-        FreePorts ports = new FreePorts(new Random());
         int port = ports.any();
         String plain = "127.0.0.1:" + port;
-        Path home = directory.resolve("node");
-        Map<String, String> settings = Map.of("engine.kind", "memory", "redis.plain", plain);
-        Founders.Founder node =
-                new Founders.Founder(home, "127.0.0.1:" + ports.any(), "", "", settings);
-        Founders.prepare(new Founders.Plan(List.of(node), 2, 1, directory.resolve("ca")));
         Path file = Files.createDirectory(directory.resolve("back")).resolve("dump.rdb");
 
-        try (RunningNode _ = RunningNode.start(home)) {
-            await().atMost(Clusters.READY).ignoreExceptions().until(() -> isEmpty(port));
+        try (RunningNode _ = startNode(port)) {
             expect(0, "import", source.url(), "--to", plain);
             assertThat(output.toString())
                     .contains("Compared " + source.client().dbSize() + " keys", "all are equal");
+            assertThat(commandsOf(port))
+                    .contains("cmdstat_mrestore", "cmdstat_mdump")
+                    .doesNotContain("cmdstat_set:", "cmdstat_get:");
             restoreSmallKeys(port);
             expect(0, "export", file, "--from", plain);
             expect(1, "export", file, "--from", plain);
@@ -243,6 +240,51 @@ class ImportExportTest {
             assertThat(back.client().xpending("long stream", "readers").getTotal()).isEqualTo(1100);
             assertThat(back.client().xrevrange("long stream", "+", "-")).hasSize(1100);
         }
+    }
+
+    private static String commandsOf(int port) {
+        try (Jedis node = new Jedis("127.0.0.1", port)) {
+            return node.info("commandstats");
+        }
+    }
+
+    @Test
+    void keysThatABatchDoesNotConfirmAreLeftToOrdinaryCommands() throws IOException {
+        source.run("SET a right");
+        int port = ports.any();
+        try (RunningNode _ = startNode(port);
+                FaultyProxy proxy = new FaultyProxy(port);
+                Jedis node = new Jedis("127.0.0.1", port, 60_000)) {
+            proxy.replace("*1\r\n+OK", "*1\r\n-UNKNOWN the leader has changed");
+            proxy.replace(":-1", ":4102444800123");
+            expect(0, "import", source.save(), "--to", proxy.url());
+            assertThat(proxy.hasFaultsLeft()).isFalse();
+            assertThat(commandsOf(port))
+                    .contains("cmdstat_mrestore:calls=2", "cmdstat_get:calls=1");
+
+            source.run("SET a later");
+            node.aclSetUser("mover", "on", ">secret", "~*", "+@all", "-@dangerous");
+            expect(
+                    0,
+                    "import",
+                    source.save(),
+                    "--replace",
+                    "--to",
+                    "redis://mover:secret@127.0.0.1:" + port);
+            assertThat(node.get("a")).isEqualTo("later");
+        }
+    }
+
+    private RunningNode startNode(int port) throws IOException {
+        Path home = directory.resolve("node");
+        Map<String, String> settings =
+                Map.of("engine.kind", "memory", "redis.plain", "127.0.0.1:" + port);
+        Founders.Founder founder =
+                new Founders.Founder(home, "127.0.0.1:" + ports.any(), "", "", settings);
+        Founders.prepare(new Founders.Plan(List.of(founder), 2, 1, directory.resolve("ca")));
+        RunningNode node = RunningNode.start(home);
+        await().atMost(Clusters.READY).ignoreExceptions().until(() -> isEmpty(port));
+        return node;
     }
 
     private static boolean isEmpty(int port) {

@@ -80,6 +80,9 @@ public enum ClusterFeature {
     CONTENT_DIGESTS(ClusterVersion.V5),
     /// Alerts in group 0 about full disks and large services.
     RESOURCE_ALERTS(ClusterVersion.V5),
+    /// `MDUMP` and `MRESTORE`.
+    KEY_BATCHES(ClusterVersion.V5),
+
     /// Sequences that can be dropped, and have a quota of their own.
     SEQUENCE_QUOTA(ClusterVersion.V5),
     /// A higher limit on drains of descriptors.

@@ -8,10 +8,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /// The cluster that an import writes to. Each call takes keys of one database.
 final class ImportTarget implements AutoCloseable {
     private final ParallelClients clients;
+    private final BatchCommands batches = new BatchCommands();
     private final boolean mayHaveKeys;
     private final Set<Integer> databases = new TreeSet<>();
 
@@ -56,7 +58,7 @@ final class ImportTarget implements AutoCloseable {
 
     /// Writes keys, and returns those that are refused.
     List<KeyProblem> write(List<RdbKey> keys) {
-        return clients.divide(keys, RdbKey::name, KeyWriter::write);
+        return clients.divide(left(keys, batches::write), RdbKey::name, KeyWriter::write);
     }
 
     void delete(int database, List<Bytes> names) {
@@ -80,7 +82,16 @@ final class ImportTarget implements AutoCloseable {
     }
 
     private List<KeyProblem> compare(List<RdbKey> keys) {
-        return clients.divide(keys, RdbKey::name, KeyComparison::differences);
+        return clients.divide(
+                left(keys, batches::compare), RdbKey::name, KeyComparison::differences);
+    }
+
+    /// The keys that [BatchCommands] leaves to ordinary commands.
+    private List<RdbKey> left(
+            List<RdbKey> keys, BiFunction<RetryingClient, List<RdbKey>, List<RdbKey>> work) {
+        return !keys.isEmpty() && batches.areOffered(client(), keys.getFirst())
+                ? clients.divide(keys, RdbKey::name, work)
+                : keys;
     }
 
     @Override

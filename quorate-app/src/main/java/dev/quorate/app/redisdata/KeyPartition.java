@@ -3,9 +3,8 @@ package dev.quorate.app.redisdata;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Divides keys among connections.
@@ -20,18 +19,22 @@ final class KeyPartition {
     /// At most `count` parts of similar size. None is empty, and no two share a slot, so that their
     /// commands never wait for the same locks.
     static <K> List<List<K>> of(List<K> keys, Function<K, Bytes> name, int count) {
-        Map<Long, List<K>> bySlot = new TreeMap<>();
-        for (K key : keys) {
-            int slot = KeySlot.of(name.apply(key).toByteArray());
-            long rank = Integer.toUnsignedLong(Integer.reverse(slot / KeySlot.PER_VSHARD)) + slot;
-            bySlot.computeIfAbsent(rank, _ -> new ArrayList<>()).add(key);
+        // the rank of a key's slot, and then its position
+        long[] order = new long[keys.size()];
+        for (int i = 0; i < order.length; i++) {
+            int slot = KeySlot.of(name.apply(keys.get(i)).toByteArray());
+            long rank = (Integer.reverse(slot / KeySlot.PER_VSHARD) >>> 1) + slot;
+            order[i] = rank << Integer.SIZE | i;
         }
+        Arrays.sort(order);
         List<List<K>> parts = new ArrayList<>();
-        for (List<K> ofSlot : bySlot.values()) {
-            if (parts.isEmpty() || parts.getLast().size() >= Math.ceilDiv(keys.size(), count)) {
+        for (int i = 0; i < order.length; i++) {
+            boolean isNewSlot = i == 0 || order[i] >> Integer.SIZE != order[i - 1] >> Integer.SIZE;
+            if (i == 0
+                    || (isNewSlot && parts.getLast().size() >= Math.ceilDiv(keys.size(), count))) {
                 parts.add(new ArrayList<>());
             }
-            parts.getLast().addAll(ofSlot);
+            parts.getLast().add(keys.get((int) order[i]));
         }
         return parts;
     }

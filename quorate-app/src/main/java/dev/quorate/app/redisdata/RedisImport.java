@@ -1,11 +1,9 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.RdbKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -159,24 +157,25 @@ public final class RedisImport {
         }
         hasWritten = true;
         long startNanos = System.nanoTime();
-        snapshot.read(
+        survey.forImported(
+                snapshot,
                 out,
                 "Writing",
-                batch -> {
+                keys -> {
                     check.run();
-                    List<RdbKey> keys = survey.imported(batch);
                     var _ = target.write(keys); // refused keys are missing in the comparison
                     importedCount += keys.size();
                 });
         out.printf("Wrote %,d keys in %.1f s.%n", importedCount, secondsSince(startNanos));
         out.flush();
         startNanos = System.nanoTime();
-        snapshot.read(
+        survey.forImported(
+                snapshot,
                 out,
                 "Comparing",
-                batch -> {
+                keys -> {
                     check.run();
-                    target.verify(survey.imported(batch)).forEach(different::add);
+                    target.verify(keys).forEach(different::add);
                 });
         out.printf(
                 "Compared %,d keys in %.1f s: %s.%n",

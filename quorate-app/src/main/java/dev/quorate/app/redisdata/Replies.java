@@ -23,9 +23,14 @@ final class Replies {
 
     /// Whether a reply is or contains an error that a later attempt may not get.
     static boolean isTemporary(Reply reply) {
-        return reply instanceof Reply.Sequence(List<Reply> items)
-                ? items.stream().anyMatch(Replies::isTemporary)
-                : reply instanceof Reply.AnyError error && TEMPORARY.contains(code(error));
+        if (reply instanceof Reply.Sequence(List<Reply> items)) {
+            for (Reply item : items) {
+                if (isTemporary(item)) {
+                    return true;
+                }
+            }
+        }
+        return reply instanceof Reply.AnyError error && TEMPORARY.contains(code(error));
     }
 
     /// The first error in the replies, also within that of `EXEC`; null if there is none.

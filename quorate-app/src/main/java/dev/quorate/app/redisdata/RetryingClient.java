@@ -52,7 +52,12 @@ final class RetryingClient implements AutoCloseable {
 
     /// The reply to a command, which may be any lasting error.
     Reply ask(Object... words) {
-        return attempt(0, List.of(List.of(ValueCommands.words(words)))).getFirst().getFirst();
+        return askIn(0, ValueCommands.words(words));
+    }
+
+    /// The same in a database.
+    Reply askIn(int database, List<Bytes> command) {
+        return attempt(database, List.of(List.of(command))).getFirst().getFirst();
     }
 
     /// Whether the server has a database.

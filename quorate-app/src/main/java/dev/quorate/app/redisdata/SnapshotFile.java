@@ -22,8 +22,8 @@ import java.util.zip.ZipException;
 /// An RDB file, perhaps in gzip, that is read several times. It stays open, so all passes see the
 /// same content even if Redis replaces the file meanwhile.
 final class SnapshotFile implements AutoCloseable {
-    private static final int BATCH_KEYS_MAX = 2_000;
-    private static final int BATCH_BYTES = 4 * 1024 * 1024;
+    private static final int BATCH_BYTES = 32 * 1024 * 1024;
+    private static final int SMALL_BATCH_KEYS = 2_000;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final short GZIP_MARK = 0x1f8b;
 
@@ -51,13 +51,23 @@ final class SnapshotFile implements AutoCloseable {
         return new SnapshotFile(FileChannel.open(file), file.toString());
     }
 
-    /// Passes all keys on, in batches of one database, and shows the progress. Each is confirmed by
-    /// [RdbVerifier].
+    /// How the keys are read.
+    ///
+    /// @param batchKeysMax keys that are passed on together
+    /// @param verifies whether [RdbVerifier] confirms each
+    record Pass(String phase, int batchKeysMax, boolean verifies) {}
+
+    /// Passes all keys on, in small batches, and confirms each.
+    RdbReader read(PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
+        return read(out, new Pass(phase, SMALL_BATCH_KEYS, /* verifies= */ true), batches);
+    }
+
+    /// Passes all keys on, in batches of one database, and shows the progress.
     ///
     /// @return the reader at its end, which has what the file contains besides keys
     /// @throws CommandFailure if the file is no intact RDB file
-    RdbReader read(PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
-        try (PhaseProgress progress = new PhaseProgress(out, phase, channel.size());
+    RdbReader read(PrintWriter out, Pass pass, Consumer<List<RdbKey>> batches) {
+        try (PhaseProgress progress = new PhaseProgress(out, pass.phase(), channel.size());
                 InputStream content = content();
                 InputStream again = content()) {
             RdbReader reader = new RdbReader(content);
@@ -67,10 +77,10 @@ final class SnapshotFile implements AutoCloseable {
                 List<RdbKey> batch = new ArrayList<>();
                 int database = key.database();
                 for (long bytes = 0; key != null && key.database() == database; ) {
-                    batch.add(verifier.verified(key, reader));
+                    batch.add(pass.verifies() ? verifier.verified(key, reader) : key);
                     bytes += key.weightBytes();
                     key = reader.next();
-                    if (batch.size() == BATCH_KEYS_MAX || bytes >= BATCH_BYTES) {
+                    if (batch.size() == pass.batchKeysMax() || bytes >= BATCH_BYTES) {
                         break;
                     }
                 }

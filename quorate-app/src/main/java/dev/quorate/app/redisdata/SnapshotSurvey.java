@@ -8,15 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// The first pass over a snapshot, which writes nothing: verifies it, counts its keys, and lists
 /// what does not fit.
 final class SnapshotSurvey {
+    /// With so many keys, about 60 share the log entry or the query of their vShard.
+    private static final int BATCH_KEYS = 64_000;
+
     private final long nowMillis = System.currentTimeMillis();
     private final Map<Integer, Map<String, Long>> counts = new TreeMap<>();
     private final Findings unfit;
     private long expiredCount;
+    private boolean hasUnfit;
 
     private SnapshotSurvey(Findings unfit) {
         this.unfit = unfit;
@@ -56,6 +61,7 @@ final class SnapshotSurvey {
             expiredCount++;
         } else if (problem != null) {
             unfit.add(problem);
+            hasUnfit = true;
         } else {
             counts.computeIfAbsent(key.database(), _ -> new TreeMap<>())
                     .merge(key.value().type(), 1L, Long::sum);
@@ -81,10 +87,21 @@ final class SnapshotSurvey {
         return counts.keySet();
     }
 
-    /// Those of the keys that are imported. The same in every pass.
-    List<RdbKey> imported(List<RdbKey> keys) {
+    /// Reads the snapshot again, and passes on the keys that are imported: the same each time. If
+    /// all keys fit, they are not examined again; the file's checksum still is.
+    void forImported(
+            SnapshotFile snapshot, PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
+        var _ =
+                snapshot.read(
+                        out,
+                        new SnapshotFile.Pass(phase, BATCH_KEYS, hasUnfit),
+                        batch -> batches.accept(imported(batch)));
+    }
+
+    private List<RdbKey> imported(List<RdbKey> keys) {
         return keys.stream()
-                .filter(key -> !key.isExpiredAt(nowMillis) && KeyFit.problem(key) == null)
+                .filter(key -> !key.isExpiredAt(nowMillis))
+                .filter(key -> !hasUnfit || KeyFit.problem(key) == null)
                 .toList();
     }
 }

@@ -37,6 +37,12 @@ final class DataCommands {
         if (spec.name().equals("dump") && !ClusterFeature.KEY_DUMPS.isIn(route.version())) {
             return call.server().keyTransfer().planDump(request);
         }
+        if (spec.name().equals("mdump")) {
+            KeyBatches.requireVersion(route);
+            if (!isQueued && route.spansSlots()) {
+                return call.server().keyTransfer().batches().planDump(spec, request);
+            }
+        }
         boolean spansSlots = route.spansSlots();
         if (!spansSlots && !isQueued && call.server().role() == ListenerRole.PLAIN) {
             Plan divided = new CrossSlotBeforeV4(inOneSlot, call).plan();

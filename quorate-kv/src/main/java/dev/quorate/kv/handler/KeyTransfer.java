@@ -60,6 +60,11 @@ final class KeyTransfer {
         this.valueBytesMax = valueBytesMax;
     }
 
+    /// The same for many keys at once.
+    KeyBatches batches() {
+        return new KeyBatches(route, valueBytesMax.getAsInt());
+    }
+
     private static int slotOf(Bytes key) {
         return KeySlot.of(key.toByteArray());
     }
@@ -190,6 +195,11 @@ final class KeyTransfer {
     }
 
     private Step step(List<Bytes> words) throws RefusedException {
+        return step(words, valueBytesMax.getAsInt());
+    }
+
+    /// Translates a command that reads or creates a value.
+    static Step step(List<Bytes> words, int valueBytesMax) throws RefusedException {
         CommandSpec spec = DataRequests.find(words.getFirst());
         if (spec == null) {
             throw new IllegalStateException("unknown command: " + words.getFirst().toUtf8());
@@ -197,7 +207,7 @@ final class KeyTransfer {
         if (!spec.fits(words.size())) {
             throw DumpedValue.badFormat(); // it has no elements
         }
-        return new DataRequests(valueBytesMax.getAsInt()).step(spec, words);
+        return new DataRequests(valueBytesMax).step(spec, words);
     }
 
     static Reply succeeded(Reply reply) throws RefusedException {

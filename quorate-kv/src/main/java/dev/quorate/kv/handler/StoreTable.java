@@ -18,6 +18,7 @@ public final class StoreTable {
                     Stream.of(
                                     DataRequests.COMMANDS.stream().map(StoreTable::data).toList(),
                                     KeyTransfer.COMMANDS,
+                                    KeyBatches.COMMANDS,
                                     TransactionCommands.COMMANDS,
                                     ScriptingCommands.COMMANDS,
                                     PubSubCommands.COMMANDS,

@@ -36,7 +36,11 @@ public record RdbKey(int database, Bytes name, long expiryMillis, RdbValue value
     }
 
     private static <T> long sum(List<T> elements, ToLongFunction<T> weight) {
-        return elements.stream().mapToLong(weight).sum();
+        long sum = 0;
+        for (T element : elements) {
+            sum += weight.applyAsLong(element);
+        }
+        return sum;
     }
 
     private static long weight(Bytes bytes) {

@@ -379,6 +379,16 @@ public final class ShardRoute {
         return execute(new ShardPlan.Read(slot, query), allowReplica);
     }
 
+    /// Queries the leader for a reply of limited size; a larger one is [Reply.TooLarge].
+    public CompletableFuture<Reply> readWithin(int slot, KvQuery query, ReplyLimit limit) {
+        return readSmall(
+                new RequestForm.Query(
+                        new ShardPlan.Read(slot, query),
+                        /* allowReplica= */ false,
+                        limit,
+                        deadline));
+    }
+
     private CompletableFuture<Reply> readSmall(RequestForm.Query form) {
         KvQuery query = form.plan().query();
         Bytes encoded =

@@ -14,6 +14,7 @@ import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A whole value outside of the store, as the command that creates it; a stream needs several. So a
 /// value from a client is checked like every other command.
@@ -46,12 +47,15 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
         STREAM("stream", "xinfo stream KEY full count 0", "");
 
         private final String text;
-        private final String reader;
+
+        @SuppressWarnings("ImmutableEnumChecker") // from List.of
+        private final List<String> reader;
+
         private final String creator;
 
         Type(String text, String reader, String creator) {
             this.text = text;
-            this.reader = reader;
+            this.reader = List.of(reader.split(" ", -1));
             this.creator = creator;
         }
 
@@ -67,8 +71,8 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
 
         /// The command that reads a value.
         public List<Bytes> reading(Bytes key) {
-            List<Bytes> words = new ArrayList<>();
-            for (String word : reader.split(" ", -1)) {
+            List<Bytes> words = new ArrayList<>(reader.size());
+            for (String word : reader) {
                 words.add(word.equals("KEY") ? key : Bytes.utf8(word));
             }
             return words;
@@ -121,6 +125,11 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
         return List.of(words);
     }
 
+    /// Bytes that are no dump.
+    public static RefusedException badChecksum() {
+        return RefusedException.because("ERR DUMP payload version or checksum are wrong");
+    }
+
     /// A dump with a valid checksum whose content is no value.
     public static RefusedException badFormat() {
         return RefusedException.because("ERR Bad data format");
@@ -147,26 +156,35 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
                 .finish();
     }
 
-    /// The value in a payload of `RESTORE`.
-    ///
-    /// @throws RefusedException if the bytes are no answer to `DUMP`, of this store or of Redis
-    public static DumpedValue decode(Bytes dump) throws RefusedException {
+    /// The value in a dump of this store; null for other bytes.
+    public static @Nullable DumpedValue decodeOwn(Bytes dump) {
         int length = dump.length() - CHECKSUM_BYTES;
         try {
             Bytes content = Bytes.read(dump.asBuffer(), Math.max(0, length));
             BytesReader end =
                     new BytesReader(Bytes.read(dump.asBuffer().position(length), CHECKSUM_BYTES));
             BytesReader in = new BytesReader(content);
-            if (end.i32() == Checksums.crc32c(content.asBuffer()) && in.u8() == VERSION) {
-                DumpedValue value = new DumpedValue(in.choice(TYPES), in.list());
-                in.end();
-                return value;
+            if (end.i32() != Checksums.crc32c(content.asBuffer()) || in.u8() != VERSION) {
+                return null;
             }
+            DumpedValue value = new DumpedValue(in.choice(TYPES), in.list());
+            in.end();
+            return value;
         } catch (IllegalArgumentException _) {
-            // perhaps in the format of Redis
+            return null;
+        }
+    }
+
+    /// The value in a payload of `RESTORE`.
+    ///
+    /// @throws RefusedException if the bytes are no answer to `DUMP`, of this store or of Redis
+    public static DumpedValue decode(Bytes dump) throws RefusedException {
+        DumpedValue own = decodeOwn(dump);
+        if (own != null) {
+            return own;
         }
         if (!RdbPayload.isIntact(dump)) {
-            throw RefusedException.because("ERR DUMP payload version or checksum are wrong");
+            throw badChecksum();
         }
         try {
             return of(RdbPayload.decode(dump, EXPANDED_BYTES_MAX));
@@ -178,7 +196,10 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
         }
     }
 
-    private static DumpedValue of(RdbValue value) throws RefusedException {
+    /// A value of Redis.
+    ///
+    /// @throws RefusedException if the store has no such type
+    public static DumpedValue of(RdbValue value) throws RefusedException {
         if (value instanceof RdbValue.Unsupported(String what)) {
             throw RefusedException.because("ERR a " + what + " cannot be restored");
         }

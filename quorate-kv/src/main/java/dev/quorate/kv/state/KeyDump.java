@@ -1,7 +1,9 @@
 package dev.quorate.kv.state;
 
+import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.Invocation;
 import dev.quorate.listener.request.CommandDefinition;
@@ -13,12 +15,13 @@ import dev.quorate.listener.request.ReplySize;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Executes `DUMP`.
+/// Executes `DUMP`, and the part of `MDUMP` that belongs to one group.
 record KeyDump(Invocation call) {
-    /// The definition of this command.
+    /// The definitions of these commands.
     static final List<CommandDefinition<CallHandler<KeyDump>>> COMMANDS =
             List.of(
                     new CommandFamily<CallHandler<KeyDump>>(CommandGroup.GENERIC)
@@ -31,20 +34,54 @@ record KeyDump(Invocation call) {
                                     "O(N)",
                                     "Returns the value of a key as bytes for RESTORE.")
                             .differs("In a format of Quorate, with at most 31 MiB.")
-                            .runs(KeyDump::dump));
+                            .runs(KeyDump::dump),
+                    new CommandFamily<CallHandler<KeyDump>>(CommandGroup.GENERIC)
+                            .read("mdump", -2)
+                            .keys(1, -1)
+                            .reply(ReplySize.MANY_VALUES)
+                            .since(ClusterVersion.V5)
+                            .doc("7.2.0", "O(N)", "Returns the expiries and the dumps of keys.")
+                            .differs("Only in Quorate: see [many keys](#many-keys-at-once).")
+                            .runs(KeyDump::dumpMany));
 
     private Reply dump() throws RefusedException {
         Bytes key = call.request().words().get(1);
         Cell cell = call.keys().live(key, call.now());
-        if (cell == null) {
-            return Reply.NIL;
+        return cell == null ? Reply.NIL : dump(key, cell, new KvQueries(call.keys()));
+    }
+
+    /// For each key nil, or its expiry as in `PEXPIRETIME` and its dump.
+    private Reply dumpMany() throws RefusedException {
+        KvQueries queries = new KvQueries(call.keys());
+        long bytesMax = call.keys().semantics().replyBytesMax();
+        List<Reply> replies = new ArrayList<>();
+        long bytes = 0;
+        for (Bytes key : call.request().words().subList(1, call.request().words().size())) {
+            call.keys().work().check();
+            Cell cell = call.keys().live(key, call.now());
+            replies.add(
+                    cell == null
+                            ? Reply.NIL
+                            : Reply.list(
+                                    new Reply.Int(
+                                            KvQueries.expiry(
+                                                    cell, KvQuery.Form.AT_MILLIS, call.now())),
+                                    dump(key, cell, queries)));
+            bytes += Reply.sizeBytes(replies.getLast());
+            if (bytes > bytesMax) {
+                throw LimitExceeded.ofReply(bytesMax);
+            }
         }
+        return new Reply.Sequence(replies);
+    }
+
+    private Reply dump(Bytes key, Cell cell, KvQueries queries) throws RefusedException {
         DumpedValue.Type type = DumpedValue.Type.of(cell.type().toUtf8());
         List<Bytes> words = type.reading(key);
         CommandSpec reader = Objects.requireNonNull(DataRequests.find(words.getFirst()));
         KvWrite.Step.Ask step =
                 (KvWrite.Step.Ask) new DataRequests(Integer.MAX_VALUE).step(reader, words);
-        Reply content = new KvQueries(call.keys()).answer(step.query(), call.now(), call.seed());
+        Reply content = queries.answer(step.query(), call.now(), call.seed());
         return content instanceof Reply.AnyError ? content : DumpedValue.of(type, content).reply();
     }
 }

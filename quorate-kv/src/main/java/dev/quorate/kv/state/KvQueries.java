@@ -158,7 +158,7 @@ final class KvQueries {
         return new Reply.Bulk(Bytes.read(in, (int) (to - from + 1)));
     }
 
-    private static long expiry(@Nullable Cell cell, Form form, long nowMicros) {
+    static long expiry(@Nullable Cell cell, Form form, long nowMicros) {
         if (cell == null) {
             return NO_KEY;
         }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys that writes and queries name, and the slots whose locks they wait for.
 public final class StepKeys {
+    private static final Bytes MDUMP = Bytes.utf8("mdump");
+
     private StepKeys() {}
 
     /// The keys that a step names, with repetitions. Scripts and `SORT` may use others, too.
@@ -189,6 +191,7 @@ public final class StepKeys {
                     count.withExpiring() ? SlotSet.NONE : whole(count.vshards());
             case KvQuery.Page page -> whole(page.vshards());
             case KvQuery.Random random -> whole(random.vshards());
+            case KvQuery.Call(DataCall call) when isMultiDump(call) -> slotsOf(of(query));
             case KvQuery.Call(DataCall call) -> named(call.slot());
             case KvQuery.RunScript script -> named(script.call().slot());
             default -> slotsOf(of(query));
@@ -228,6 +231,11 @@ public final class StepKeys {
             case Step.Change(KvWrite write) -> slotsOf(write);
             case Step.Ask(KvQuery query) -> slotsOf(query);
         };
+    }
+
+    /// Its keys may be in all slots of a vShard.
+    private static boolean isMultiDump(DataCall call) {
+        return call.words().size() > 1 && call.words().getFirst().equals(MDUMP);
     }
 
     private static boolean isMessage(DataCall call) {

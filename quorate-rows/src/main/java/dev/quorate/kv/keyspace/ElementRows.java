@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
 /// The elements of the collections in a [Keyspace], with its unwritten changes. All kinds of
 /// collections store them like the fields of a hash. Not thread-safe.
 public final class ElementRows {
+    /// No collection has it: scripts are stored under it.
+    private static final long NO_STAMP = 0;
+
     private final Keyspace keys;
     private final Rows rows;
     private final FieldChanges fields;
     private final Work work;
+
+    /// The stamp of the latest collection, as long as it is unwritten.
+    private long newStamp = NO_STAMP;
 
     ElementRows(Keyspace keys, Rows rows, FieldChanges fields, Work work) {
         this.keys = keys;
@@ -22,14 +28,27 @@ public final class ElementRows {
 
     /// The value of a field; null if there is none.
     public @Nullable Bytes field(Bytes key, Cell hash, Bytes name) {
-        Bytes value = fields.get(fieldRow(key, hash, name));
+        Bytes value = uncountedField(key, hash, name);
         work.row(value == null ? 0 : value.length());
         return value;
     }
 
     /// Like [#field], without the steps.
     @Nullable Bytes uncountedField(Bytes key, Cell hash, Bytes name) {
-        return fields.get(fieldRow(key, hash, name));
+        Bytes row = fieldRow(key, hash, name);
+        return newStamp == hash.stamp() ? fields.getUnwritten(row) : fields.get(row);
+    }
+
+    /// A collection is created. The engine has none of its elements until [#written].
+    long created(long stamp) {
+        newStamp = stamp;
+        return stamp;
+    }
+
+    /// The changes were written, or are discarded.
+    void written() {
+        newStamp = NO_STAMP;
+        fields.clear();
     }
 
     /// Like [#putField], without the steps.

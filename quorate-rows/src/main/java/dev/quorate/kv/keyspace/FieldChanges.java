@@ -32,6 +32,11 @@ final class FieldChanges implements RowSource {
         return merged.get(row);
     }
 
+    /// Like [#get], for a row that the engine cannot have.
+    @Nullable Bytes getUnwritten(Bytes row) {
+        return rows.getOrDefault(row, Optional.empty()).orElse(null);
+    }
+
     /// Discards the change of a row.
     void forget(Bytes row) {
         rows.remove(row);

@@ -457,7 +457,9 @@ public final class Keyspace {
 
     /// The first of some consecutive stamps.
     public long newStamps(Bytes key, long micros, int count) {
-        return held == null ? stamps.next(micros, count, semantics()) : held.newStamps(key, count);
+        return held == null
+                ? elements.created(stamps.next(micros, count, semantics()))
+                : held.newStamps(key, count);
     }
 
     /// Gives a key another name in the same slot. The elements of a collection stay as they are.
@@ -583,7 +585,7 @@ public final class Keyspace {
         pending = new WriteSet();
         changed.clear();
         lastRead = null;
-        fields.clear();
+        elements.written();
         expiries.written();
     }
 
@@ -593,7 +595,7 @@ public final class Keyspace {
         pending = new WriteSet();
         changed.clear();
         lastRead = null;
-        fields.clear();
+        elements.written();
         status = storedStatus();
         List<Remembered> results = kept.all();
         entities = new EntityRows(this, rows, fields, results);

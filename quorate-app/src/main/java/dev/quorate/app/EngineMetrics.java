@@ -63,6 +63,15 @@ final class EngineMetrics {
                                 "estimate-pending-compaction-bytes",
                                 "Data that RocksDB still has to compact."),
                         List.of(
+                                "blob_bytes",
+                                "live-blob-file-size",
+                                "Size of RocksDB's blob files, which hold the large values."),
+                        List.of(
+                                "blob_garbage_bytes",
+                                "live-blob-file-garbage-size",
+                                "Replaced and removed values that compactions have found in blob"
+                                        + " files."),
+                        List.of(
                                 "writes_stopped",
                                 "is-write-stopped",
                                 "1 while RocksDB stalls all writes; else 0."))

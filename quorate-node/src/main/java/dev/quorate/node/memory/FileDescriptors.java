@@ -10,7 +10,7 @@ import java.lang.management.ManagementFactory;
 /// @param open files that are open now
 public record FileDescriptors(long limit, long open) {
     /// Limits of the number of files that RocksDB may keep open.
-    private static final int STORE_MAX = 512;
+    private static final int STORE_MAX = 8_192;
 
     private static final int STORE_MIN = 48;
 

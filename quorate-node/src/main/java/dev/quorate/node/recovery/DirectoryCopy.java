@@ -80,7 +80,8 @@ final class DirectoryCopy {
                 return FileVisitResult.CONTINUE;
             }
             Files.deleteIfExists(target);
-            if (!name.endsWith(".sst") || !isLinked(target, file)) {
+            boolean isImmutable = name.endsWith(".sst") || name.endsWith(".blob");
+            if (!isImmutable || !isLinked(target, file)) {
                 Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
                 try (FileChannel copy = FileChannel.open(target, StandardOpenOption.READ)) {
                     copy.force(true);

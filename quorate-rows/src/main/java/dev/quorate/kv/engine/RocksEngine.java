@@ -54,6 +54,7 @@ public final class RocksEngine implements Engine {
     private final WriteOptions noWaitOptions;
     private final FlushOptions flushOptions;
     private final ReopenableDatabase db;
+    private final BlobCollector blobs;
 
     private final Path loads;
     private final AtomicLong lastLoad = new AtomicLong();
@@ -93,6 +94,8 @@ public final class RocksEngine implements Engine {
                         options.options(),
                         directory,
                         Math.max(ROOM_BYTES_MIN, 2 * memory.memtableBytes()));
+        this.blobs = new BlobCollector(db);
+        blobs.wake();
     }
 
     /// Opens or creates the store in `directory`.
@@ -163,6 +166,7 @@ public final class RocksEngine implements Engine {
                             open.getApproximateSizes(
                                     asked,
                                     SizeApproximationFlag.INCLUDE_FILES,
+                                    SizeApproximationFlag.INCLUDE_BLOB_FILES,
                                     SizeApproximationFlag.INCLUDE_MEMTABLES));
             return Arrays.stream(sizes).boxed().toList();
         } catch (RocksDBException e) {
@@ -270,6 +274,7 @@ public final class RocksEngine implements Engine {
     /// Writes without waiting, if possible. RocksDB delays writes when compactions fall behind, and
     /// delays them for ever if compactions lack space.
     private void write(RocksDB open, WriteBatch batch) throws RocksDBException {
+        blobs.wake();
         try {
             open.write(noWaitOptions, batch);
         } catch (RocksDBException e) {
@@ -336,6 +341,7 @@ public final class RocksEngine implements Engine {
                 throw failure("flush", e);
             }
             flushed = covered;
+            blobs.wake();
         }
     }
 
@@ -386,6 +392,7 @@ public final class RocksEngine implements Engine {
     @Override
     public void reclaimSpace(long freeBytes) {
         reclaimer.reclaim(freeBytes);
+        blobs.diskFull(freeBytes);
     }
 
     /// Flushes, and merges all levels into the last one, whose other files stay as they are.
@@ -452,6 +459,7 @@ public final class RocksEngine implements Engine {
     @Override
     public void close() {
         reclaimer.close();
+        blobs.close();
         flusher.close();
         writer.close();
         db.close();

@@ -27,6 +27,9 @@ final class RocksOptions implements AutoCloseable {
     /// Share of the block cache in which data does not displace indexes and filters.
     private static final double INDEX_RATIO = 0.5;
 
+    /// A value of this size fills a block of a table, so a blob file costs its reader no more.
+    private static final int BLOB_BYTES_MIN = 4 << 10;
+
     private static final int AUTOMATIC_SHARDS = -1;
     private static final int JOBS_MAX = 16;
     private static final long LEVEL_BYTES_MIN = 256L << 20;
@@ -83,6 +86,11 @@ final class RocksOptions implements AutoCloseable {
                         .setKeepLogFileNum(2)
                         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                        // garbage collection is off until BlobCollection starts it
+                        .setEnableBlobFiles(true)
+                        .setMinBlobSize(BLOB_BYTES_MIN)
+                        .setBlobFileSize(BlobCollection.FILE_BYTES)
+                        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                         .setTableFormatConfig(tables());
     }
 

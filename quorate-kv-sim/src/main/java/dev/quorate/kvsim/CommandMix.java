@@ -56,6 +56,14 @@ final class CommandMix {
                     "pfadd @p I;pfadd @p I I;pfmerge @q @p;pexpire @p T;del @q",
                     "pfcount @p;pfcount @p @q");
 
+    /// `P` is a position near the end of a page. A script sets whole strings, which would not fit
+    /// the simulated journal.
+    private static final Family LONG_STRINGS =
+            new Family(
+                    "setrange @b P V;setrange @b P V;setrange @c P V;append @b V;set @b V;eval"
+                        + " ASSIGN 2 @b @c;rename @b @c;pexpire @b T;del @c",
+                    "getrange @b P P;getrange @c P P;strlen @b");
+
     private static final List<String> WHOLE =
             List.of(
                     "get @s",
@@ -80,6 +88,7 @@ final class CommandMix {
 
     private final Prng random;
     private final List<Family> families = new ArrayList<>(FAMILIES);
+    private final List<String> whole = new ArrayList<>(WHOLE);
     private long lastNumber = 100;
 
     /// @param firstVersion the cluster version at the start
@@ -90,6 +99,12 @@ final class CommandMix {
         }
         // one type dominates, so that its commands meet each other
         families.addAll(Collections.nCopies(random.pick(List.of(0, 5, 30)), random.pick(families)));
+    }
+
+    /// Lets half of the commands use long strings.
+    void addLongStrings() {
+        families.addAll(Collections.nCopies(families.size(), LONG_STRINGS));
+        whole.addAll(List.of("get @b", "get @c"));
     }
 
     private static String tag(VShardId vshard) {
@@ -129,7 +144,7 @@ final class CommandMix {
 
     /// Reads of all that a vShard holds.
     List<RedisCall> whole(VShardId vshard) {
-        return WHOLE.stream().map(read -> call(RedisCall.Kind.READ, vshard, read)).toList();
+        return whole.stream().map(read -> call(RedisCall.Kind.READ, vshard, read)).toList();
     }
 
     RedisCall call(RedisCall.Kind kind, VShardId vshard, String... patterns) {
@@ -148,6 +163,11 @@ final class CommandMix {
             case "T" ->
                     Integer.toString(
                             random.nextBoolean() ? 1 + random.nextInt(TTL_MILLIS_MAX) : 86_400_000);
+            case "P" ->
+                    Integer.toString(
+                            random.pick(List.of(0, 8_190, 65_534, 73_726, 81_900))
+                                    + random.nextInt(4));
+            case "ASSIGN" -> RedisModel.ASSIGNING_SCRIPT;
             case "MOVE" -> RedisModel.MOVE_SCRIPT;
             case "REFUSING" -> RedisModel.REFUSING_SCRIPT;
             default -> word.startsWith("@") ? TAGS.get(vshard.value()) + word.substring(1) : word;

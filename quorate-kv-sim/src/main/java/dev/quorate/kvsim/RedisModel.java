@@ -33,6 +33,10 @@ final class RedisModel {
     static final String REFUSING_SCRIPT =
             "redis.call('incr', KEYS[1]) return redis.error_reply('TRYAGAIN by script')";
 
+    /// Sets a string to the value of another one.
+    static final String ASSIGNING_SCRIPT =
+            "return redis.call('set', KEYS[1], redis.call('get', KEYS[2]) or 'none')";
+
     /// The reply of Redis 7.0 to `DUMP` of the list `a`, `-5000`, `a`, with a character for each
     /// byte.
     static final String LIST_PAYLOAD =
@@ -252,6 +256,11 @@ final class RedisModel {
             reply(List.of("incrby", names.getFirst(), "1"));
             return "-TRYAGAIN by script";
         }
+        if (text.equals(ASSIGNING_SCRIPT)) {
+            String value =
+                    live(names.get(1)) == null ? "none" : reply(List.of("get", names.get(1)));
+            return reply(List.of("set", names.getFirst(), value));
+        }
         String moved = reply(List.of("lpop", names.get(0)));
         if (!moved.equals(NIL)) {
             reply(List.of("rpush", names.get(1), moved));
@@ -276,6 +285,7 @@ final class RedisModel {
                 items.add((size == 0 ? "" : items.removeFirst()) + first);
                 yield ":" + items.getFirst().length();
             }
+            case "strlen", "setrange", "getrange" -> onRange(name, items, arguments);
             case "incrby" -> {
                 items.add(
                         Long.toString(
@@ -318,6 +328,24 @@ final class RedisModel {
             case "srem" -> count(items.remove(first));
             default -> onPairs(name, items, arguments);
         };
+    }
+
+    private static String onRange(String name, List<String> items, List<String> arguments) {
+        String old = items.isEmpty() ? "" : items.getFirst();
+        if (name.equals("strlen")) {
+            return ":" + old.length();
+        }
+        int from = Integer.parseInt(arguments.getFirst());
+        if (name.equals("getrange")) {
+            int end = Math.min(old.length(), Integer.parseInt(arguments.getLast()) + 1);
+            return from < end ? old.substring(from, end) : "";
+        }
+        String part = arguments.getLast();
+        StringBuilder text = new StringBuilder(old);
+        text.setLength(Math.max(old.length(), from + part.length()));
+        items.clear();
+        items.add(text.replace(from, from + part.length(), part).toString());
+        return ":" + text.length();
     }
 
     private static String onPairs(String name, List<String> items, List<String> arguments) {

@@ -29,7 +29,10 @@ public enum StoreScenario implements CountingScenario {
     /// A majority is lost, and `quorate recover` continues with survivors that lag.
     STORE_RECOVER,
     /// After the faults of [#STORE], a long outage, which the nodes must list as a problem.
-    STORE_OUTAGE;
+    STORE_OUTAGE,
+
+    /// The faults of [#STORE], and strings that grow until they are stored in pages.
+    STORE_PAGES;
 
     private static final int SECONDS = 2;
 
@@ -49,6 +52,9 @@ public enum StoreScenario implements CountingScenario {
                         ? cluster.random().pick(List.of(ClusterVersion.V3, ClusterVersion.V4))
                         : ClusterVersion.LATEST;
         SimStore store = new SimStore(cluster, version);
+        if (this == STORE_PAGES) {
+            store.commands.addLongStrings();
+        }
         cluster.create(store, config(store.random), faults(store.random), SECONDS, version);
         return store.play("the store", () -> run(store));
     }
@@ -62,7 +68,7 @@ public enum StoreScenario implements CountingScenario {
         new ClusterRest(store).await();
         startLoad(store, backups);
         switch (this) {
-            case STORE, STORE_CALM -> cluster.storm(1);
+            case STORE, STORE_CALM, STORE_PAGES -> cluster.storm(1);
             case STORE_OUTAGE -> {
                 cluster.storm(0.3);
                 problems.outage();

@@ -24,8 +24,10 @@ class StoreScenarioTest {
         Map<String, Integer> counts = new TreeMap<>();
 
         for (StoreScenario scenario : StoreScenario.values()) {
-            // an outage takes ten times as long
-            counts.putAll(scenario.count(1, scenario == StoreScenario.STORE_OUTAGE ? 4 : 40));
+            // these take several times as long
+            boolean isSlow =
+                    scenario == StoreScenario.STORE_OUTAGE || scenario == StoreScenario.STORE_PAGES;
+            counts.putAll(scenario.count(1, isSlow ? 4 : 40));
         }
 
         assertThat(counts)

@@ -22,9 +22,9 @@ import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyCounting;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.kv.type.Refusals;
+import dev.quorate.kv.type.StringValue;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ final class KvQueries {
     /// @param nowMicros wall clock, used only for the time left until an expiry
     Reply answer(KvQuery query, long logMicros, long nowMicros) {
         return switch (query) {
-            case Get(Bytes key) -> value(keys.live(key, logMicros));
+            case Get(Bytes key) -> value(key, keys.live(key, logMicros));
             case GetMany(List<Bytes> wanted) -> getMany(wanted, logMicros);
             case Exists(List<Bytes> wanted) ->
                     new Reply.Int(
@@ -87,10 +87,10 @@ final class KvQueries {
                 if (Cell.isNoString(cell)) {
                     yield Elements.WRONG_TYPE;
                 }
-                yield new Reply.Int(cell == null ? 0 : cell.value().length());
+                yield new Reply.Int(cell == null ? 0 : cell.length());
             }
             case Range(Bytes key, long first, long last) ->
-                    range(keys.live(key, logMicros), first, last);
+                    range(key, keys.live(key, logMicros), first, last);
             case KvQuery.Type(Bytes key) -> {
                 Cell cell = keys.live(key, logMicros);
                 yield new Reply.Simple(cell == null ? "none" : cell.type().toUtf8());
@@ -134,28 +134,27 @@ final class KvQueries {
         for (Bytes key : wanted) {
             Cell live = keys.live(key, logMicros);
             Cell cell = Cell.isNoString(live) ? null : live;
-            bytes += cell == null ? 0 : cell.value().length();
+            bytes += cell == null ? 0 : cell.length();
             if (bytes > keys.semantics().replyBytesMax()) {
                 throw LimitExceeded.ofReply(keys.semantics().replyBytesMax());
             }
-            values.add(value(cell));
+            values.add(value(key, cell));
         }
         return new Reply.Sequence(values);
     }
 
-    private static Reply range(@Nullable Cell cell, long first, long last) {
+    private Reply range(Bytes key, @Nullable Cell cell, long first, long last) {
         if (Cell.isNoString(cell)) {
             return Elements.WRONG_TYPE;
         }
-        Bytes value = cell == null ? Bytes.EMPTY : cell.value();
+        StringValue value = StringValue.of(keys, key, cell);
         long length = value.length();
         long from = Math.max(0, first < 0 ? length + first : first);
         long to = Math.min(length - 1, last < 0 ? Math.max(0, length + last) : last);
         if (from > to || (first < 0 && last < 0 && first > last)) {
             return new Reply.Bulk(Bytes.EMPTY);
         }
-        ByteBuffer in = value.asBuffer().position((int) from);
-        return new Reply.Bulk(Bytes.read(in, (int) (to - from + 1)));
+        return new Reply.Bulk(Bytes.wrap(value.read((int) from, (int) (to - from + 1))));
     }
 
     static long expiry(@Nullable Cell cell, Form form, long nowMicros) {
@@ -176,10 +175,10 @@ final class KvQueries {
         };
     }
 
-    private static Reply value(@Nullable Cell cell) {
+    private Reply value(Bytes key, @Nullable Cell cell) {
         if (Cell.isNoString(cell)) {
             return Elements.WRONG_TYPE;
         }
-        return cell == null ? Reply.NIL : new Reply.Bulk(cell.value());
+        return cell == null ? Reply.NIL : new Reply.Bulk(StringValue.whole(keys, key, cell));
     }
 }

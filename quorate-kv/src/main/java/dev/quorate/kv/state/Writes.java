@@ -27,11 +27,11 @@ import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyPages;
 import dev.quorate.kv.type.Refusals;
 import dev.quorate.kv.type.StringParts;
+import dev.quorate.kv.type.StringValue;
 import dev.quorate.listener.resp.Decimal;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.Bytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -78,10 +78,20 @@ final class Writes {
                 write instanceof KvWrite.Call
                         || write instanceof KvWrite.RunScript
                         || write instanceof KvWrite.Transaction
+                        || (write instanceof SetMany many && needsStamps(many))
                         || (returnsValue(write) && keys.semantics().hasLargeValues());
         return mayEndLate
                 ? keys.atomically(() -> reserved(write, execute(write, stampMicros)))
                 : execute(write, stampMicros);
+    }
+
+    private boolean needsStamps(SetMany write) {
+        for (Bytes word : write.keysAndValues()) {
+            if (StringValue.needsPages(keys, word.length())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean returnsValue(KvWrite write) {
@@ -151,7 +161,8 @@ final class Writes {
                 if (Cell.isNoString(old)) {
                     yield Elements.WRONG_TYPE;
                 }
-                boolean holds = old != null && old.value().equals(expected) == equal;
+                boolean holds =
+                        old != null && StringValue.isEqual(keys, key, old, expected) == equal;
                 if (holds) {
                     keys.remove(key);
                 }
@@ -222,14 +233,17 @@ final class Writes {
                     case IF_ABSENT -> old == null;
                     case IF_PRESENT -> old != null;
                 };
+        // first, because the old pages may be overwritten
+        Reply reply =
+                switch (set.answer()) {
+                    case OK -> holds ? Reply.OK : Reply.NIL;
+                    case OLD -> value(set.key(), old);
+                    case NUMBER -> new Reply.Int(holds ? 1 : 0);
+                };
         if (holds) {
             store(set.key(), set.value(), set.expiry(), old, now);
         }
-        return switch (set.answer()) {
-            case OK -> holds ? Reply.OK : Reply.NIL;
-            case OLD -> value(old);
-            case NUMBER -> new Reply.Int(holds ? 1 : 0);
-        };
+        return reply;
     }
 
     private Reply setIf(KvWrite.SetIf set, long now) {
@@ -238,14 +252,13 @@ final class Writes {
         if (Cell.isNoString(old)) {
             return Elements.WRONG_TYPE;
         }
-        boolean holds = (old != null && old.value().equals(set.expected())) == set.equal();
+        boolean holds = StringValue.isEqual(keys, set.key(), old, set.expected()) == set.equal();
+        Reply outcome = holds ? Reply.OK : Reply.NIL;
+        Reply reply = set.answer() == KvWrite.Answer.OLD ? value(set.key(), old) : outcome;
         if (holds) {
             store(set.key(), set.value(), set.expiry(), old, now);
         }
-        if (set.answer() == KvWrite.Answer.OLD) {
-            return value(old);
-        }
-        return holds ? Reply.OK : Reply.NIL;
+        return reply;
     }
 
     private void emitsSet(Expiry expiry) {
@@ -275,7 +288,7 @@ final class Writes {
         }
         long value = 0;
         if (old != null) {
-            OptionalLong number = Decimal.parse(old.value());
+            OptionalLong number = old.isPaged() ? OptionalLong.empty() : Decimal.parse(old.value());
             if (number.isEmpty()) {
                 return new Reply.Failure("ERR value is not an integer or out of range");
             }
@@ -295,15 +308,15 @@ final class Writes {
         if (Cell.isNoString(old)) {
             return Elements.WRONG_TYPE;
         }
-        Bytes head = old == null ? Bytes.EMPTY : old.value();
-        long length = (long) head.length() + append.suffix().length();
+        StringValue string = StringValue.of(keys, append.key(), old);
+        int end = string.length();
+        long length = (long) end + append.suffix().length();
         if (length > append.maxBytes()) {
             throw new LimitExceeded(StringParts.TOO_LONG);
         }
-        ByteBuffer joined = ByteBuffer.allocate((int) length);
-        head.writeTo(joined);
-        append.suffix().writeTo(joined);
-        keys.put(append.key(), new Cell(Bytes.wrap(joined.array()), expiryOf(old)));
+        string.edit((int) length);
+        string.write(end, append.suffix().toByteArray());
+        string.save(now);
         return new Reply.Int(length);
     }
 
@@ -315,7 +328,13 @@ final class Writes {
         }
         boolean holds = condition != Condition.IF_ABSENT || !anyLive;
         for (int i = 0; holds && i < keysAndValues.size(); i += 2) {
-            keys.put(keysAndValues.get(i), new Cell(keysAndValues.get(i + 1), Cell.NEVER));
+            StringValue.set(
+                    keys,
+                    keysAndValues.get(i),
+                    keysAndValues.get(i + 1),
+                    Cell.NEVER,
+                    /* old= */ null,
+                    now);
         }
         return condition == Condition.ALWAYS ? Reply.OK : new Reply.Int(holds ? 1 : 0);
     }
@@ -325,10 +344,11 @@ final class Writes {
         if (Cell.isNoString(old)) {
             return Elements.WRONG_TYPE;
         }
+        Reply reply = value(key, old);
         if (old != null) {
             keys.remove(key);
         }
-        return value(old);
+        return reply;
     }
 
     private Reply getAndExpire(Bytes key, Expiry expiry, long now) {
@@ -337,10 +357,11 @@ final class Writes {
         if (Cell.isNoString(old)) {
             return Elements.WRONG_TYPE;
         }
+        Reply reply = value(key, old);
         if (old != null) {
             store(key, old.expiringAt(expiryMicros(expiry, old, now)), now);
         }
-        return value(old);
+        return reply;
     }
 
     private Reply expire(Expire expire, long now) {
@@ -376,10 +397,12 @@ final class Writes {
 
     /// A kept expiry removes nothing: a locked key may outlive it.
     private void store(Bytes key, Bytes value, Expiry expiry, @Nullable Cell old, long now) {
-        store(
-                key,
-                new Cell(value, expiryMicros(expiry, old, now)),
-                expiry instanceof Expiry.Keep ? 0 : now);
+        long expiryMicros = expiryMicros(expiry, old, now);
+        if (expiryMicros <= (expiry instanceof Expiry.Keep ? 0 : now)) {
+            keys.remove(key);
+        } else {
+            StringValue.set(keys, key, value, expiryMicros, old, now);
+        }
     }
 
     /// Stores a value, or removes the key if its expiry is in the past.
@@ -404,7 +427,7 @@ final class Writes {
         return cell == null ? Cell.NEVER : cell.expiryMicros();
     }
 
-    private static Reply value(@Nullable Cell cell) {
-        return cell == null ? Reply.NIL : new Reply.Bulk(cell.value());
+    private Reply value(Bytes key, @Nullable Cell cell) {
+        return cell == null ? Reply.NIL : new Reply.Bulk(StringValue.whole(keys, key, cell));
     }
 }

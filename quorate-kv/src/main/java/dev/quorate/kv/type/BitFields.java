@@ -1,6 +1,5 @@
 package dev.quorate.kv.type;
 
-import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
@@ -8,7 +7,6 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +21,9 @@ final class BitFields {
     private static final long OFFSET_END = 8L << 29;
 
     private final Keyspace keys;
-    private final Elements elements;
 
     BitFields(Keyspace keys) {
         this.keys = keys;
-        this.elements = new Elements(keys);
     }
 
     /// What happens to a number that does not fit into its field.
@@ -66,9 +62,20 @@ final class BitFields {
             };
         }
 
+        /// The bytes that have its bits.
+        byte[] bytesIn(StringValue string) {
+            return string.read(start(), (int) end() - start());
+        }
+
+        /// The position of these bytes.
+        int start() {
+            return (int) (offset >> 3);
+        }
+
+        /// @param value from [#bytesIn]
         BigInteger read(byte[] value) {
             long bitsRead = 0;
-            for (long i = offset; i < offset + bits; i++) {
+            for (long i = offset & 7; i < (offset & 7) + bits; i++) {
                 bitsRead = bitsRead << 1 | StringParts.bit(value, i);
             }
             int unused = Long.SIZE - bits;
@@ -78,7 +85,7 @@ final class BitFields {
 
         void write(byte[] value, BigInteger number) {
             for (int i = 0; i < bits; i++) {
-                long position = offset + i;
+                long position = (offset & 7) + i;
                 int mask = 1 << (7 - (position & 7));
                 int at = (int) (position >> 3);
                 boolean isOne = number.testBit(bits - 1 - i);
@@ -121,9 +128,10 @@ final class BitFields {
         if (length > valueBytesMax) {
             throw new LimitExceeded(INVALID_OFFSET);
         }
-        Cell old = elements.find(key, Cell.STRING, now);
-        byte[] value = old == null ? new byte[0] : old.value().toByteArray();
-        value = Arrays.copyOf(value, Math.max(value.length, (int) length));
+        StringValue value = StringValue.of(keys, key, keys.live(key, now));
+        if (length > 0) {
+            value.edit((int) length);
+        }
         List<Reply> answers = new ArrayList<>();
         for (Operation operation : operations) {
             keys.work().bytes(Long.SIZE * (long) Long.SIZE);
@@ -131,8 +139,7 @@ final class BitFields {
             answers.add(execute(operation, value));
         }
         if (length > 0) {
-            long expiryMicros = old == null ? Cell.NEVER : old.expiryMicros();
-            keys.put(key, new Cell(Bytes.wrap(value), expiryMicros));
+            value.save(now);
         }
         return new Reply.Sequence(answers);
     }
@@ -174,8 +181,9 @@ final class BitFields {
         return offset;
     }
 
-    private static Reply execute(Operation operation, byte[] value) {
+    private static Reply execute(Operation operation, StringValue string) {
         Field field = operation.field();
+        byte[] value = field.bytesIn(string);
         BigInteger old = field.read(value);
         if (operation.name().equals("get")) {
             return new Reply.Int(old.longValue());
@@ -191,6 +199,7 @@ final class BitFields {
             return Reply.NIL;
         }
         field.write(value, changed);
+        string.write(field.start(), value);
         return new Reply.Int((isSet ? old : changed).longValue());
     }
 }

@@ -85,7 +85,7 @@ public final class HyperLogLogs {
             throw new RefusedWrite(((Reply.AnyError) Elements.WRONG_TYPE).text());
         }
         if (cell != null) {
-            registers.merge(cell.value());
+            registers.merge(StringValue.whole(call.keys(), key, cell));
         }
         return cell;
     }

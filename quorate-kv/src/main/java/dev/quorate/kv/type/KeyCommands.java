@@ -198,6 +198,9 @@ public final class KeyCommands {
         if (cell == null) {
             return Reply.NIL;
         }
+        if (cell.isPaged()) {
+            return new Reply.Int(ROW_BYTES * (1 + cell.fields()) + key.length() + cell.length());
+        }
         long most = wanted == 0 ? SAMPLES_MAX : Math.min(wanted, SAMPLES_MAX);
         long[] sample = {0, 0};
         if (cell.isCollection()) {
@@ -242,6 +245,7 @@ public final class KeyCommands {
                 String text = cell.value().length() <= SHORT_STRING ? "embstr" : "raw";
                 yield Decimal.parse(cell.value()).isPresent() ? "int" : text;
             }
+            case Cell.PAGED_STRING -> "raw";
             case Cell.LIST -> isSmall ? "listpack" : "quicklist";
             case Cell.SORTED_SET -> isSmall ? "listpack" : "skiplist";
             case Cell.STREAM -> "stream";

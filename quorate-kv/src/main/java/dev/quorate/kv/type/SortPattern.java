@@ -68,7 +68,7 @@ final class SortPattern {
             return null;
         }
         if (arrow == text.length()) {
-            return cell.isCollection() ? null : cell.value();
+            return Cell.isNoString(cell) ? null : StringValue.whole(keys, key, cell);
         }
         return cell.isHash()
                 ? keys.elements().field(key, cell, bytes(text.substring(arrow + 2)))

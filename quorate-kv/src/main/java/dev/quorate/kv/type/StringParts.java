@@ -9,6 +9,7 @@ import dev.quorate.kv.keyspace.KeyEvent;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
+import dev.quorate.kv.keyspace.StringPages;
 import dev.quorate.listener.request.AclCategory;
 import dev.quorate.listener.request.CommandDefinition;
 import dev.quorate.listener.request.CommandFamily;
@@ -86,7 +87,7 @@ public final class StringParts {
                             .notIn(AclCategory.STRING)
                             .since(V2)
                             .emits(KeyEvent.SETBIT)
-                            .doc("2.2.0", "O(N)", "Sets a bit and returns the one before.")
+                            .doc("2.2.0", "O(1)", "Sets a bit and returns the one before.")
                             .runs(StringParts::setBit),
                     STRING.write("setrange", 4, DENYOOM)
                             .key(1)
@@ -101,6 +102,9 @@ public final class StringParts {
     /// Longest string of Redis.
     private static final long REDIS_BYTES_MAX = 1 << 29;
 
+    /// Bits that `BITCOUNT` and `BITPOS` read together.
+    private static final long PART_BITS_MAX = 8L * (512 << 10);
+
     private static final int FLOAT_BYTES_MAX = 255;
     private static final String INFINITE = "ERR increment would produce NaN or Infinity";
     private static final String NO_FLOAT = "ERR value is not a valid float";
@@ -112,7 +116,6 @@ public final class StringParts {
     private final Words words;
     private final long now;
     private final int valueBytesMax;
-    private final Elements elements;
     private final BitFields bitFields;
 
     public StringParts(Invocation call) {
@@ -120,32 +123,36 @@ public final class StringParts {
         this.words = call.words();
         this.now = call.now();
         this.valueBytesMax = call.valueBytesMax();
-        this.elements = new Elements(keys);
         this.bitFields = new BitFields(keys);
     }
 
     private Reply increment() {
         Bytes key = words.next();
-        Cell old = elements.find(key, Cell.STRING, now);
-        String sum = sum(old == null ? null : old.value(), words.next(), NO_FLOAT, INFINITE);
-        put(key, old, Bytes.utf8(sum));
+        Cell old = keys.live(key, now);
+        StringValue string = StringValue.of(keys, key, old);
+        // enough to see that it is too long
+        Bytes start = Bytes.wrap(string.read(0, Math.min(string.length(), FLOAT_BYTES_MAX + 1)));
+        String sum = sum(old == null ? null : start, words.next(), NO_FLOAT, INFINITE);
+        keys.put(key, new Cell(Bytes.utf8(sum), old == null ? Cell.NEVER : old.expiryMicros()));
         return Reply.text(sum);
     }
 
     private Reply getBit() {
         Bytes key = words.next();
         long offset = bitOffset(words, Integer.MAX_VALUE);
-        return new Reply.Int(bit(value(key), offset));
+        return new Reply.Int(bit(string(key).read((int) (offset >> 3), 1), offset & 7));
     }
 
     private Reply countBits() {
-        byte[] value = value(words.next());
-        Bits range = words.hasMore() ? bits(words, value.length, true) : all(value);
+        StringValue value = string(words.next());
+        Bits range = words.hasMore() ? bits(words, value.length(), true) : all(value);
         words.end();
         long count = 0;
         keys.work().bytes(range.last() - range.first());
-        for (long i = range.first(); i <= range.last(); i++) {
-            count += bit(value, i);
+        for (Bits part : range.parts()) {
+            for (byte one : part.read(value, /* outside= */ 0)) {
+                count += Integer.bitCount(one & 0xff);
+            }
         }
         return new Reply.Int(count);
     }
@@ -187,13 +194,18 @@ public final class StringParts {
         }
     }
 
-    private byte[] value(Bytes key) {
-        Cell cell = elements.find(key, Cell.STRING, now);
-        return cell == null ? new byte[0] : cell.value().toByteArray();
+    private StringValue string(Bytes key) {
+        return StringValue.of(keys, key, keys.live(key, now));
     }
 
-    private void put(Bytes key, @Nullable Cell old, Bytes value) {
-        keys.put(key, new Cell(value, old == null ? Cell.NEVER : old.expiryMicros()));
+    private byte[] value(Bytes key) {
+        StringValue string = string(key);
+        return string.read(0, string.length());
+    }
+
+    private void save(Bytes key, StringValue value) {
+        var _ = keys.live(key, now); // released versions count the steps of a second read
+        value.save(now);
     }
 
     private Reply setRange() {
@@ -203,19 +215,19 @@ public final class StringParts {
             throw new RefusedWrite("ERR offset is out of range");
         }
         Bytes part = words.next();
-        byte[] old = value(key);
+        StringValue value = string(key);
         if (part.isEmpty()) {
-            return new Reply.Int(old.length);
+            return new Reply.Int(value.length());
         }
         if (offset + part.length() > valueBytesMax || offset > valueBytesMax) {
             throw offset > REDIS_BYTES_MAX - part.length()
                     ? new RefusedWrite(TOO_LONG)
                     : new LimitExceeded(TOO_LONG);
         }
-        byte[] value = Arrays.copyOf(old, Math.max(old.length, (int) offset + part.length()));
-        part.asBuffer().get(value, (int) offset, part.length());
-        put(key, keys.live(key, now), Bytes.wrap(value));
-        return new Reply.Int(value.length);
+        value.edit((int) offset + part.length());
+        value.write((int) offset, part.toByteArray());
+        save(key, value);
+        return new Reply.Int(value.length());
     }
 
     private static long bitOffset(Words words, int valueBytesMax) {
@@ -248,20 +260,63 @@ public final class StringParts {
         if (!bit.equals("0") && !bit.equals("1")) {
             throw new RefusedWrite("ERR bit is not an integer or out of range");
         }
-        byte[] old = value(key);
+        StringValue value = string(key);
         int at = (int) (offset >> 3);
-        byte[] value = Arrays.copyOf(old, Math.max(old.length, at + 1));
+        value.edit(at + 1);
+        byte[] old = value.read(at, 1);
         int mask = 1 << (7 - (offset & 7));
-        value[at] = (byte) (bit.equals("1") ? value[at] | mask : value[at] & ~mask);
-        put(key, keys.live(key, now), Bytes.wrap(value));
-        return new Reply.Int(bit(old, offset));
+        value.write(at, new byte[] {(byte) (bit.equals("1") ? old[0] | mask : old[0] & ~mask)});
+        save(key, value);
+        return new Reply.Int(bit(old, offset & 7));
     }
 
     /// Bits from the first to the last, inclusive.
-    private record Bits(long first, long last) {}
+    private record Bits(long first, long last) {
+        /// Consecutive parts that end with pages. They grow, so that a search which ends early
+        /// reads little.
+        List<Bits> parts() {
+            List<Bits> parts = new ArrayList<>();
+            long size = Byte.SIZE * StringPages.PAGE_BYTES;
+            for (long from = first; from <= last; size = Math.min(2 * size, PART_BITS_MAX)) {
+                long end = from - from % (Byte.SIZE * StringPages.PAGE_BYTES) + size;
+                parts.add(new Bits(from, Math.min(last, end - 1)));
+                from = end;
+            }
+            return parts;
+        }
 
-    private static Bits all(byte[] value) {
-        return new Bits(0, 8L * value.length - 1);
+        /// The bytes that have these bits.
+        ///
+        /// @param outside replaces the other bits of the first and the last byte
+        byte[] read(StringValue value, int outside) {
+            byte[] bytes = value.read((int) (first >> 3), (int) ((last >> 3) - (first >> 3) + 1));
+            replace(bytes, 0, 0xff00 >> (first & 7), outside);
+            replace(bytes, bytes.length - 1, 0x7f >> (last & 7), outside);
+            return bytes;
+        }
+
+        private static void replace(byte[] bytes, int at, int mask, int bit) {
+            bytes[at] = (byte) (bit == 0 ? bytes[at] & ~mask : bytes[at] | mask);
+        }
+
+        /// The position of the first bit with this value; -1 if there is none.
+        long find(StringValue value, int wanted) {
+            for (Bits part : parts()) {
+                byte[] bytes = part.read(value, 1 - wanted);
+                for (int i = 0; i < bytes.length; i++) {
+                    int hits = (wanted == 1 ? bytes[i] : ~bytes[i]) & 0xff;
+                    if (hits != 0) {
+                        return 8 * ((part.first() >> 3) + i)
+                                + Integer.numberOfLeadingZeros(hits << 24);
+                    }
+                }
+            }
+            return -1;
+        }
+    }
+
+    private static Bits all(StringValue value) {
+        return new Bits(0, 8L * value.length() - 1);
     }
 
     /// `start [end [BYTE | BIT]]`.
@@ -287,7 +342,7 @@ public final class StringParts {
 
     private Reply bitPosition() {
         Bytes key = words.next();
-        byte[] value = value(key);
+        StringValue value = string(key);
         long wanted = words.integer();
         if (wanted != 0 && wanted != 1) {
             throw new RefusedWrite("ERR The bit argument must be 1 or 0.");
@@ -300,18 +355,17 @@ public final class StringParts {
             named.addAll(bounds);
             rest = new Words(named);
         }
-        Bits range = hasRange ? bits(rest, value.length, false) : all(value);
+        Bits range = hasRange ? bits(rest, value.length(), false) : all(value);
         rest.end();
         keys.work().bytes(range.last() - range.first());
-        for (long i = range.first(); i <= range.last(); i++) {
-            if (bit(value, i) == wanted) {
-                return new Reply.Int(i);
-            }
+        long found = range.find(value, (int) wanted);
+        if (found >= 0) {
+            return new Reply.Int(found);
         }
         // behind the string there are zeros, unless the client has named an end
         boolean isOpen = wanted == 0 && bounds.size() < 2 && range.first() <= range.last();
         boolean isMissing = wanted == 0 && keys.live(key, now) == null;
-        return new Reply.Int(isMissing ? 0 : isOpen ? 8L * value.length : -1);
+        return new Reply.Int(isMissing ? 0 : isOpen ? 8L * value.length() : -1);
     }
 
     private Reply combine() {
@@ -339,7 +393,7 @@ public final class StringParts {
         if (result.length == 0) {
             keys.remove(target);
         } else {
-            keys.put(target, new Cell(Bytes.wrap(result), Cell.NEVER));
+            StringValue.set(keys, target, Bytes.wrap(result), Cell.NEVER, /* old= */ null, now);
         }
         return new Reply.Int(result.length);
     }

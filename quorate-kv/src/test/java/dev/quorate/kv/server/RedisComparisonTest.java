@@ -107,6 +107,7 @@ class RedisComparisonTest {
     @ValueSource(
             strings = {
                 "strings",
+                "long strings",
                 "hashes",
                 "lists",
                 "sets",
@@ -124,6 +125,7 @@ class RedisComparisonTest {
     @ValueSource(
             strings = {
                 "strings",
+                "long strings",
                 "hashes",
                 "lists",
                 "sets",
@@ -171,7 +173,9 @@ class RedisComparisonTest {
             boolean isWanted =
                     switch (type) {
                         case "all" ->
-                                !name.matches("hyperloglogs|transactions|across slots|.* by name");
+                                !name.matches(
+                                        "hyperloglogs|transactions|across slots|long strings|.* by"
+                                                + " name");
                         case "transactions" -> name.matches("transactions|hashes|lists|sets");
                         default -> name.equals(type);
                     };
@@ -202,7 +206,8 @@ class RedisComparisonTest {
                 }
                 StringBuilder bytes = new StringBuilder();
                 for (int i = 0; i < PIPELINE; i++) {
-                    boolean mayBeWrong = !type.matches("transactions|across slots|.* by name");
+                    boolean mayBeWrong =
+                            !type.matches("transactions|across slots|long strings|.* by name");
                     Request next = request(wanted, mayBeWrong, random, sent.size() / 8);
                     sent.add(isPlain ? spread(next, !isQueued, random) : next);
                     bytes.append(sent.getLast().encode());

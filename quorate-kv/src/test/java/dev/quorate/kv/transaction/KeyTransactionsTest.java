@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.fetch.RowWorkspace;
 import dev.quorate.kv.keyspace.CollectionStamps;
+import dev.quorate.kv.keyspace.StringPages;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.FakeRun;
@@ -160,6 +161,32 @@ class KeyTransactionsTest {
         assertThat(lastRun().roundTrips).isOne();
         assertThat(last("DEL" + numbered(" k#", 10))).isEqualTo(":10");
         assertThat(lastRun().readBytes).isLessThan(1_000);
+    }
+
+    @Test
+    void pagedStringsAreFetchedAsFarAsTheyAreUsed() throws IOException {
+        last("MSET" + numbered(" k# " + "x".repeat(100_000), 10));
+        assertThat(last("MGET" + numbered(" k#", 10))).hasSize(1_000_020);
+        assertThat(lastRun().roundTrips).isOne();
+
+        last("SET long " + "x".repeat(3_000_000));
+        String bits = numbered("SETBIT long #000000 0;", 10).replace(" 0000000", " 0");
+        last(("MULTI;" + bits + "GETRANGE k0 5 9;EXEC").split(";", -1));
+        FakeRun run = lastRun();
+        assertThat(run.readBytes).isLessThan(12 * StringPages.PAGE_BYTES);
+        assertThat(run.committedBytes).isLessThan(11 * StringPages.PAGE_BYTES);
+
+        assertThat(
+                        last(
+                                "MULTI",
+                                "RENAME long other",
+                                "APPEND other y",
+                                "GETRANGE other -2 -1",
+                                "EXEC"))
+                .isEqualTo("[+OK, :3000001, xy]");
+        assertThat(last("MGET other long")).hasSize(3_000_010);
+        last("DEL other" + numbered(" k#", 10));
+        assertThat(cluster.storedBytes()).isLessThan(1_000);
     }
 
     /// In one slot the commands share an entry, otherwise a transaction.

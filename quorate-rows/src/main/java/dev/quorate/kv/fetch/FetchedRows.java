@@ -59,6 +59,9 @@ public final class FetchedRows implements RowSource {
     /// Keys whose long strings will probably be needed, in that order.
     private final LinkedHashSet<Bytes> expected = new LinkedHashSet<>();
 
+    /// Keys whose paged strings were not fetched as a whole, by the start of their rows.
+    private final Map<Bytes, Bytes> pagedKeys = new HashMap<>();
+
     /// By the start of their rows.
     private final Map<Bytes, FetchedElements> collections = new HashMap<>();
 
@@ -155,8 +158,11 @@ public final class FetchedRows implements RowSource {
         RowReplies.Header header = RowReplies.Header.read(in);
         headers.put(query.key(), header);
         keyBytes += (long) query.key().length() + reply.length();
-        if (header.missingBytes() > 0
-                && header.missingBytes() <= Limits.SMALL_VALUE_BYTES_MAX
+        if (header.isPaged()) {
+            pagedKeys.put(startOfPages(query, header), query.key());
+        }
+        if (header.stringBytes() > 0
+                && header.stringBytes() <= Limits.SMALL_VALUE_BYTES_MAX
                 && query.bytesMax() > 0) {
             expected.add(query.key());
         }
@@ -299,23 +305,39 @@ public final class FetchedRows implements RowSource {
             return;
         }
         List<KeyRead> reads = new ArrayList<>(List.of(first));
-        int bytes = header(key).missingBytes();
+        int bytes = header(key).stringBytes();
         while (!expected.isEmpty() && bytes < Math.min(VALUES_BYTES, leftBytes)) {
             Bytes next = expected.removeFirst();
             reads.add(KeyRead.of(next, Integer.MAX_VALUE, List.of()));
-            bytes += next.length() + header(next).missingBytes();
+            bytes += next.length() + header(next).stringBytes();
         }
         pinnedBytes += bytes;
         ask(reads, this::addString);
     }
 
     private void addString(RowQuery.Key query, Bytes reply) {
-        longStrings.put(query.key(), RowReplies.Header.read(new BytesReader(reply)).row());
-        cached(reply.length());
+        BytesReader in = new BytesReader(reply);
+        RowReplies.Header header = RowReplies.Header.read(in);
+        if (header.isPaged()) {
+            pagedKeys.remove(startOfPages(query, header));
+            addSpans(in);
+        } else {
+            longStrings.put(query.key(), header.row());
+            cached(reply.length());
+        }
+    }
+
+    private static Bytes startOfPages(RowQuery.Key query, RowReplies.Header header) {
+        return ROWS.field(
+                query.slot() / KeySlot.PER_VSHARD, Cell.decode(header.row()).stamp(), Bytes.EMPTY);
     }
 
     @Override
     public void scan(Bytes from, Bytes to, Engine.Visitor visitor) {
+        Bytes whole = pagedKeys.get(from);
+        if (whole != null) {
+            fetchStrings(whole);
+        }
         if (Rows.isElementRow(from)) {
             collectionOf(from).scan(from, to, visitor);
         }

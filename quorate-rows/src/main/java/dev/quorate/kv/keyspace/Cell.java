@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Value and expiry of a key.
 ///
-/// @param kind [#STRING] or that of a collection
+/// @param kind [#STRING], [#PAGED_STRING] or that of a collection
 /// @param value a string; or, for a collection, its stamp and number of elements, which have their
 ///   own rows; for a list also the position of the first one, for a stream its header, and for a
-///   small hash its [FieldOrder]
+///   small hash its [FieldOrder]; for a paged string, its stamp and length
 /// @param expiryMicros log time at which the key expires; [#NEVER] for none
 public record Cell(byte kind, Bytes value, long expiryMicros) {
     public static final long NEVER = Long.MAX_VALUE;
@@ -22,9 +22,12 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
     public static final byte SORTED_SET = 5;
     public static final byte STREAM = 6;
 
+    /// A long string, stored like a collection whose elements are its [StringPages].
+    public static final byte PAGED_STRING = 7;
+
     /// By kind.
     private static final List<Bytes> TYPES =
-            Stream.of("none", "string", "hash", "list", "set", "zset", "stream")
+            Stream.of("none", "string", "hash", "list", "set", "zset", "stream", "string")
                     .map(Bytes::utf8)
                     .toList();
 
@@ -51,6 +54,11 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
     public static Cell collection(byte kind, long stamp, long elements, long expiryMicros) {
         ByteBuffer value = ByteBuffer.allocate(COLLECTION_BYTES).putLong(stamp).putLong(elements);
         return new Cell(kind, Bytes.wrap(value.array()), expiryMicros);
+    }
+
+    /// A string whose bytes are in [StringPages].
+    public static Cell paged(long stamp, int length, long expiryMicros) {
+        return collection(PAGED_STRING, stamp, length, expiryMicros);
     }
 
     /// A list, whose elements have consecutive positions.
@@ -104,14 +112,23 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
 
     /// Whether the key exists and has another type than string.
     public static boolean isNoString(@Nullable Cell cell) {
-        return cell != null && cell.kind != STRING;
+        return cell != null && cell.kind != STRING && !cell.isPaged();
+    }
+
+    public boolean isPaged() {
+        return kind == PAGED_STRING;
+    }
+
+    /// Length of a string of either kind.
+    public int length() {
+        return isPaged() ? Math.toIntExact(value.asBuffer().getLong(Long.BYTES)) : value.length();
     }
 
     public boolean isHash() {
         return kind == HASH;
     }
 
-    /// Whether it has elements in rows of their own.
+    /// Whether it has elements in rows of their own, as a paged string has, too.
     public boolean isCollection() {
         return kind != STRING;
     }
@@ -126,9 +143,9 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
         return value.asBuffer().getLong(0);
     }
 
-    /// Number of elements of a collection.
+    /// Number of elements of a collection; or of pages of a string, also those without a row.
     public long fields() {
-        return value.asBuffer().getLong(Long.BYTES);
+        return isPaged() ? StringPages.count(length()) : value.asBuffer().getLong(Long.BYTES);
     }
 
     /// The same value with another expiry.
@@ -190,7 +207,7 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
                                                                     .getLong(
                                                                             HEADER_BYTES
                                                                                     + Long.BYTES));
-                    case SET, SORTED_SET -> valueBytes == COLLECTION_BYTES;
+                    case SET, SORTED_SET, PAGED_STRING -> valueBytes == COLLECTION_BYTES;
                     case LIST -> valueBytes == LIST_BYTES;
                     case STREAM -> valueBytes == STREAM_BYTES;
                     default -> false;

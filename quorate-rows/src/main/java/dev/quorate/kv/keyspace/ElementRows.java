@@ -3,6 +3,7 @@ package dev.quorate.kv.keyspace;
 import dev.quorate.kv.keyspace.Keyspace.KeyVisitor;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Limits;
 import org.jspecify.annotations.Nullable;
 
 /// The elements of the collections in a [Keyspace], with its unwritten changes. All kinds of
@@ -49,6 +50,22 @@ public final class ElementRows {
     void written() {
         newStamp = NO_STAMP;
         fields.clear();
+    }
+
+    /// A range of a paged string, which is not empty.
+    ///
+    /// @throws LimitExceeded if the request is a transaction that has no memory for it
+    public byte[] readPages(Bytes key, Cell string, int from, int length) {
+        boolean isFetched = keys.held() != null;
+        if (isFetched && !work.isLarge() && length > Limits.SMALL_VALUE_BYTES_MAX) {
+            throw LimitExceeded.ofLargeReply(length);
+        }
+        for (int left = StringPages.countOf(from, length); left > 0; left--) {
+            work.row(StringPages.PAGE_BYTES);
+        }
+        StringPages pages = new StringPages(fields, rows, key, string);
+        // a transaction would fetch further rows with each one that it reads by name
+        return isFetched ? pages.scan(from, length) : pages.read(from, length);
     }
 
     /// Like [#putField], without the steps.

@@ -118,6 +118,12 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V5;
     }
 
+    /// Whether a long string is written as [StringPages]. Entries of every version read and change
+    /// one that is.
+    public boolean pagesStrings() {
+        return version >= ClusterVersion.V5;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, MOVED_MAX);

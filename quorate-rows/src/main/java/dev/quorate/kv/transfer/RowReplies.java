@@ -38,6 +38,16 @@ public final class RowReplies {
         public static Header read(BytesReader in) {
             return new Header(in.bytes(), in.i32(), in.i64(), in.u8() == 1);
         }
+
+        /// Whether the key is a [Cell#PAGED_STRING].
+        public boolean isPaged() {
+            return !row.isEmpty() && row.at(0) == Cell.PAGED_STRING;
+        }
+
+        /// Length of a string whose bytes are not in the row; otherwise 0.
+        public int stringBytes() {
+            return isPaged() ? Cell.decode(row).length() : missingBytes;
+        }
     }
 
     /// All elements from `from` inclusive to `to` exclusive. Rows are named by their suffixes.
@@ -83,8 +93,13 @@ public final class RowReplies {
             out.bytes(row == null ? Bytes.EMPTY : row).i32(0);
         }
         out.i64(version).u8(cell != null && cell.liveAt(micros) ? 1 : 0);
-        // a stream is mostly appended to, which needs none of its rows
-        if (cell != null && cell.isCollection() && cell.kind() != Cell.STREAM) {
+        if (cell != null && cell.isPaged()) {
+            if (cell.length() <= query.bytesMax()) {
+                leftBytes = Integer.MAX_VALUE;
+                all(query.slot() / KeySlot.PER_VSHARD, cell);
+            }
+        } else if (cell != null && cell.isCollection() && cell.kind() != Cell.STREAM) {
+            // a stream is mostly appended to, which needs none of its rows
             leftBytes = Math.min(ELEMENT_BYTES, query.bytesMax());
             elements(query.slot() / KeySlot.PER_VSHARD, cell, query.names());
         }

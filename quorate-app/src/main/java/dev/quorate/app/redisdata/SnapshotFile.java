@@ -22,7 +22,7 @@ import java.util.zip.ZipException;
 /// An RDB file, perhaps in gzip, that is read several times. It stays open, so all passes see the
 /// same content even if Redis replaces the file meanwhile.
 final class SnapshotFile implements AutoCloseable {
-    private static final int BATCH_BYTES = 32 * 1024 * 1024;
+    private static final int SMALL_BATCH_BYTES = 4 * 1024 * 1024;
     private static final int SMALL_BATCH_KEYS = 2_000;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final short GZIP_MARK = 0x1f8b;
@@ -54,12 +54,16 @@ final class SnapshotFile implements AutoCloseable {
     /// How the keys are read.
     ///
     /// @param batchKeysMax keys that are passed on together
+    /// @param batchBytes the weight at which a batch ends
     /// @param verifies whether [RdbVerifier] confirms each
-    record Pass(String phase, int batchKeysMax, boolean verifies) {}
+    record Pass(String phase, int batchKeysMax, long batchBytes, boolean verifies) {}
 
     /// Passes all keys on, in small batches, and confirms each.
     RdbReader read(PrintWriter out, String phase, Consumer<List<RdbKey>> batches) {
-        return read(out, new Pass(phase, SMALL_BATCH_KEYS, /* verifies= */ true), batches);
+        return read(
+                out,
+                new Pass(phase, SMALL_BATCH_KEYS, SMALL_BATCH_BYTES, /* verifies= */ true),
+                batches);
     }
 
     /// Passes all keys on, in batches of one database, and shows the progress.
@@ -80,7 +84,7 @@ final class SnapshotFile implements AutoCloseable {
                     batch.add(pass.verifies() ? verifier.verified(key, reader) : key);
                     bytes += key.weightBytes();
                     key = reader.next();
-                    if (batch.size() == pass.batchKeysMax() || bytes >= BATCH_BYTES) {
+                    if (batch.size() == pass.batchKeysMax() || bytes >= pass.batchBytes()) {
                         break;
                     }
                 }

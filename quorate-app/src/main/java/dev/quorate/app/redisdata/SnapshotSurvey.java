@@ -14,8 +14,10 @@ import java.util.stream.Collectors;
 /// The first pass over a snapshot, which writes nothing: verifies it, counts its keys, and lists
 /// what does not fit.
 final class SnapshotSurvey {
-    /// With so many keys, about 60 share the log entry or the query of their vShard.
-    private static final int BATCH_KEYS = 64_000;
+    /// With so many keys, about 250 share the log entry or the query of their vShard.
+    private static final int BATCH_KEYS = 256_000;
+
+    private static final long BATCH_BYTES = Runtime.getRuntime().maxMemory() / 12;
 
     private final long nowMillis = System.currentTimeMillis();
     private final Map<Integer, Map<String, Long>> counts = new TreeMap<>();
@@ -94,7 +96,7 @@ final class SnapshotSurvey {
         var _ =
                 snapshot.read(
                         out,
-                        new SnapshotFile.Pass(phase, BATCH_KEYS, hasUnfit),
+                        new SnapshotFile.Pass(phase, BATCH_KEYS, BATCH_BYTES, hasUnfit),
                         batch -> batches.accept(imported(batch)));
     }
 

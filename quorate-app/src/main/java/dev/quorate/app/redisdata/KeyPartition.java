@@ -23,7 +23,8 @@ final class KeyPartition {
         long[] order = new long[keys.size()];
         for (int i = 0; i < order.length; i++) {
             int slot = KeySlot.of(name.apply(keys.get(i)).toByteArray());
-            long rank = (Integer.reverse(slot / KeySlot.PER_VSHARD) >>> 1) + slot;
+            long rank =
+                    Integer.toUnsignedLong(Integer.reverse(slot / KeySlot.PER_VSHARD)) / 2 + slot;
             order[i] = rank << Integer.SIZE | i;
         }
         Arrays.sort(order);

@@ -173,6 +173,15 @@ class PagedStringsTest {
     }
 
     @Test
+    void aShorterValueLeavesNoBytesOfTheOldOne() {
+        runner.test.write(set(LONG + 3 * PAGE));
+        runner.steps("set @k " + "y".repeat(LONG));
+        runner.steps("setrange @k 200000 z");
+
+        assertThat(runner.run("bitcount @k " + LONG + " 199999")).isEqualTo(new Reply.Int(0));
+    }
+
+    @Test
     void aStringOfAnEarlierVersionIsPagedByItsNextChange() {
         runner.test.inVersion(ClusterVersion.V4);
         runner.test.write(set(LONG));

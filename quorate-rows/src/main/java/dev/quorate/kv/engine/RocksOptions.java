@@ -74,7 +74,8 @@ final class RocksOptions implements AutoCloseable {
                         .setMaxWriteBufferNumber(RocksMemory.MEMTABLES)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
                         .setMemtableWholeKeyFiltering(true)
-                        // as large as level 0 is when it is compacted
+                        // at least as large as level 0; below the minimum, a further level would
+                        // cost what the smaller merges save
                         .setMaxBytesForLevelBase(
                                 Math.max(LEVEL_BYTES_MIN, 4 * memory.memtableBytes()))
                         .setMaxBackgroundJobs(jobs)

@@ -3,7 +3,6 @@ package dev.quorate.app.redisdata;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.state.DumpedValue;
-import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -126,11 +125,7 @@ final class BatchCommands {
         for (RdbKey key : keys) {
             words.add(key.name());
             words.add(Bytes.utf8(Long.toString(key.expiryMillis())));
-            try {
-                words.add(DumpedValue.of(key.value()).encode());
-            } catch (RefusedException e) {
-                throw new IllegalArgumentException("a key that does not fit is imported", e);
-            }
+            words.add(DumpedValue.of(key.value()).encode());
         }
         return words;
     }

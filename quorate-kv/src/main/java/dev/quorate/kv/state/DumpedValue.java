@@ -187,7 +187,11 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
             throw badChecksum();
         }
         try {
-            return of(RdbPayload.decode(dump, EXPANDED_BYTES_MAX));
+            RdbValue value = RdbPayload.decode(dump, EXPANDED_BYTES_MAX);
+            if (value instanceof RdbValue.Unsupported(String what)) {
+                throw RefusedException.because("ERR a " + what + " cannot be restored");
+            }
+            return of(value);
         } catch (RdbException e) {
             throw e.reason() == RdbException.Reason.TOO_LARGE
                     ? RefusedException.limit(
@@ -198,12 +202,19 @@ public record DumpedValue(Type type, List<Bytes> arguments) {
 
     /// A value of Redis.
     ///
-    /// @throws RefusedException if the store has no such type
-    public static DumpedValue of(RdbValue value) throws RefusedException {
-        if (value instanceof RdbValue.Unsupported(String what)) {
-            throw RefusedException.because("ERR a " + what + " cannot be restored");
-        }
-        Type type = Type.of(value.type());
+    /// @throws IllegalArgumentException if it is [RdbValue.Unsupported]
+    public static DumpedValue of(RdbValue value) {
+        Type type =
+                switch (value) {
+                    case RdbValue.Text _ -> Type.STRING;
+                    case RdbValue.Fields _ -> Type.HASH;
+                    case RdbValue.Items _ -> Type.LIST;
+                    case RdbValue.Members _ -> Type.SET;
+                    case RdbValue.Scores _ -> Type.SORTED_SET;
+                    case RdbValue.Entries _ -> Type.STREAM;
+                    case RdbValue.Unsupported(String what) ->
+                            throw new IllegalArgumentException("the store has no " + what);
+                };
         List<Bytes> arguments = new ArrayList<>();
         for (List<Bytes> command : ValueCommands.creating(Bytes.EMPTY, value)) {
             if (type == Type.STREAM) {

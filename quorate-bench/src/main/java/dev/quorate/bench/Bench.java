@@ -40,11 +40,12 @@ public final class Bench implements Callable<Integer> {
             List.of("redis", "redis-chain", "valkey", "etcd");
     private static final List<String> EMBEDDED_PEERS =
             List.of("yardstick", "jraft", "ratis", "aeron", "etcd");
+    private static final int ETHERNET_MTU_BYTES = 1_500;
     private static final String PROCESSES =
-            "three node processes and the load on one machine; loopback; mutual TLS; a write is"
+            "three node processes and the load on one machine; %s; mutual TLS; a write is"
                     + " acknowledged when a majority has forced it to disk; closed loop";
     private static final String EMBEDDED =
-            "three members and the load in one process; loopback; mutual TLS for Quorate only; a"
+            "three members and the load in one process; %s; mutual TLS for Quorate only; a"
                     + " write is acknowledged when a majority has forced it to disk; closed loop";
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -80,9 +81,11 @@ public final class Bench implements Callable<Integer> {
             paramLabel = "LOAD",
             description =
                     "Loads of this program's loop: set, get (uniform keys), ycsb-a, ycsb-b, ycsb-f"
-                            + " (zipfian keys). set:256 has 256 connections with one request each,"
-                            + " set:50x16 has 50 with a pipeline of 16; otherwise --outstanding and"
-                            + " --connections apply. Default: set, or none with --redis-benchmark.")
+                        + " (zipfian keys). set:256 has 256 connections with one request each,"
+                        + " set:50x16 has 50 with a pipeline of 16; otherwise --outstanding and"
+                        + " --connections apply. set-batch:30x100 has 30 clients on the plain ports"
+                        + " of all nodes, which each send 100 SETs of their own keys and wait for"
+                        + " all replies. Default: set, or none with --redis-benchmark.")
     private List<String> operations = List.of();
 
     @Option(
@@ -90,7 +93,8 @@ public final class Bench implements Callable<Integer> {
             split = ",",
             paramLabel = "LOAD",
             description =
-                    "Loads of the program redis-benchmark, such as set:256,set:50x16,get:256.")
+                    "Loads of the program redis-benchmark, such as set:256,set:50x16,get:256. Not"
+                            + " for the cluster port, where it would use other keys.")
     private List<String> redisBenchmark = List.of();
 
     @Option(
@@ -99,6 +103,22 @@ public final class Bench implements Callable<Integer> {
             defaultValue = "cluster",
             description = "cluster, plain (of the first node) or both (default: ${DEFAULT-VALUE}).")
     private List<String> ports = List.of();
+
+    @Option(
+            names = "--mtu",
+            paramLabel = "BYTES",
+            description =
+                    "Runs all systems in network namespaces with this MTU, such as 1500. Default:"
+                            + " on loopback, or 1500 with --delay.")
+    private @Nullable Integer mtuBytes;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "MILLIS",
+            description =
+                    "Time that is added to each round trip between nodes, but not to those of"
+                            + " clients.")
+    private int delayMillis;
 
     @Option(
             names = "--baseline",
@@ -201,14 +221,31 @@ public final class Bench implements Callable<Integer> {
     public Integer call() throws IOException {
         check();
         LoadPlan plan = plan();
-        List<Subject> subjects = subjects();
+        if (mtuBytes == null && delayMillis == 0) {
+            measure(plan, BenchHost.LOOPBACK, "loopback");
+        } else if (BenchNetwork.isInside()) {
+            BenchNetwork network =
+                    new BenchNetwork(
+                            Objects.requireNonNullElse(mtuBytes, ETHERNET_MTU_BYTES),
+                            Duration.ofMillis(delayMillis));
+            measure(plan, network.create(), network.description());
+        } else {
+            List<String> arguments = spec.commandLine().getParseResult().originalArgs();
+            Process inside =
+                    new ProcessBuilder(BenchNetwork.relaunch(Bench.class, arguments))
+                            .inheritIO()
+                            .start();
+            return inside.onExit().join().exitValue();
+        }
+        return 0;
+    }
+
+    private void measure(LoadPlan plan, List<BenchHost> hosts, String network) throws IOException {
+        List<Subject> subjects = subjects(hosts);
         List<String> programs = versions(subjects);
         programs.forEach(this::say);
-        if (programs.stream().anyMatch(RedisBenchmark::usesOneSlotPerNode)) {
-            say(
-                    "On the cluster port this redis-benchmark uses one slot of each node, so three"
-                            + " groups at most. The loads of --operations use all groups.");
-        }
+        String conditions = (embedded ? EMBEDDED : PROCESSES).formatted(network);
+        say(conditions);
         Files.createDirectories(directory);
         BenchResults.Machine machine = machine();
         WriteFloor floor = WriteFloor.measure(directory);
@@ -228,7 +265,7 @@ public final class Bench implements Callable<Integer> {
                     new BenchResults(
                             Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                             machine,
-                            embedded ? EMBEDDED : PROCESSES,
+                            conditions,
                             floor,
                             programs,
                             records,
@@ -240,7 +277,6 @@ public final class Bench implements Callable<Integer> {
             Files.writeString(chart, ResultChart.svg(records));
             say("chart: " + chart);
         }
-        return 0;
     }
 
     private void check() {
@@ -254,6 +290,14 @@ public final class Bench implements Callable<Integer> {
         if (connections < 0 || quietSeconds < 0 || (warmUpSeconds != null && warmUpSeconds < 0)) {
             throw new CommandFailure(
                     "--connections, --quiet-within and --warm-up must be at least 0.");
+        }
+        if (delayMillis < 0 || (mtuBytes != null && (mtuBytes < 1_280 || mtuBytes > 65_535))) {
+            throw new CommandFailure("--mtu must be 1280 to 65535, and --delay at least 0.");
+        }
+        if (embedded && delayMillis > 0) {
+            throw new CommandFailure(
+                    "--embedded has all members in one process, and so on one host. Leave out"
+                            + " --delay.");
         }
         if (!QuorateProcesses.PORTS.containsAll(ports)) {
             throw new CommandFailure("--ports must be cluster, plain or cluster,plain.");
@@ -281,13 +325,19 @@ public final class Bench implements Callable<Integer> {
         for (String text : operations.isEmpty() && loads.isEmpty() ? List.of("set") : operations) {
             loads.addAll(Load.parse(Load.LOOP, text, outstanding, connections));
         }
+        if (!ports.contains("plain")
+                && loads.stream().anyMatch(load -> load.isBatch() || !load.isOwnLoop())) {
+            throw new CommandFailure(
+                    "set-batch and --redis-benchmark need the plain port. Add --ports plain.");
+        }
         LoadPlan.Fill fill = LoadPlan.Fill.NONE;
         if (embedded) {
             loads.replaceAll(load -> new Load(Load.LOOP, "write", load.outstanding(), 0));
         } else if (dataSize != null) {
             fill = LoadPlan.Fill.MEASURED;
         } else if (loads.stream()
-                .anyMatch(load -> load.isOwnLoop() && !load.operation().equals("set"))) {
+                .anyMatch(load ->
+                        load.isOwnLoop() && !load.isBatch() && !load.operation().equals("set"))) {
             fill = LoadPlan.Fill.BEFORE;
         }
         return new LoadPlan(
@@ -303,13 +353,14 @@ public final class Bench implements Callable<Integer> {
                 byThread);
     }
 
-    private List<Subject> subjects() throws IOException {
+    private List<Subject> subjects(List<BenchHost> hosts) throws IOException {
         Set<Subject> subjects = new LinkedHashSet<>();
         for (QuorateBuild build : QuorateBuild.with(baseline)) {
             subjects.add(
                     embedded
                             ? EmbeddedProcess.of(build)
-                            : new QuorateProcesses(build, ports.stream().distinct().toList()));
+                            : new QuorateProcesses(
+                                    build, ports.stream().distinct().toList(), hosts));
         }
         List<String> known = embedded ? EMBEDDED_PEERS : PROCESS_PEERS;
         for (String peer : peers) {
@@ -318,17 +369,17 @@ public final class Bench implements Callable<Integer> {
                         "--peers: \"%s\" is none of %s. With --embedded these are %s, without it %s."
                                 .formatted(peer, known, EMBEDDED_PEERS, PROCESS_PEERS));
             }
-            subjects.addAll(embedded ? List.of(EmbeddedProcess.peer(peer)) : servers(peer));
+            subjects.addAll(embedded ? List.of(EmbeddedProcess.peer(peer)) : servers(peer, hosts));
         }
         return new ArrayList<>(subjects);
     }
 
-    private static List<Subject> servers(String peer) throws IOException {
+    private static List<Subject> servers(String peer, List<BenchHost> hosts) throws IOException {
         return switch (peer) {
-            case "redis" -> List.of(RedisProcesses.alone(), RedisProcesses.chained());
-            case "redis-chain" -> List.of(RedisProcesses.chained());
-            case "valkey" -> List.of(RedisProcesses.waitingForAof());
-            default -> List.of(EmbeddedProcess.etcdServers());
+            case "redis" -> List.of(RedisProcesses.alone(hosts), RedisProcesses.chained(hosts));
+            case "redis-chain" -> List.of(RedisProcesses.chained(hosts));
+            case "valkey" -> List.of(RedisProcesses.waitingForAof(hosts));
+            default -> List.of(EmbeddedProcess.etcdServers(hosts));
         };
     }
 
@@ -347,11 +398,13 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void print(List<Measurement> records, WriteFloor floor) {
-        say(rounds > 1 ? "medians:" : "results:");
+        say(
+                (rounds > 1 ? "medians" : "results")
+                        + "; CPU time is that of all nodes, with their JIT compilers:");
         say(ResultTable.header());
         records.forEach(record -> say(ResultTable.line(record)));
         records.stream()
-                .filter(record -> record.outstanding() == 1)
+                .filter(record -> record.outstanding() == 1 && delayMillis == 0)
                 .filter(record -> List.of("set", "write").contains(record.operation()))
                 .forEach(record -> say(ResultTable.overFloor(record, floor)));
         List<Measurement> compared =

@@ -38,7 +38,8 @@ public record BenchResults(
     /// @param operation `set`, `get`, a mix such as `ycsb-a`, `fill`, or `write` of an embedded
     ///   system
     /// @param connections of the clients; 0 for one per node
-    /// @param cpuUsPerOp CPU time of all nodes per successful request, in microseconds
+    /// @param cpuUsPerOp CPU time of all nodes per successful request, in microseconds; with their
+    ///   JIT compilers
     /// @param idleCpuPercent CPU time per node without load, in percent of one CPU
     /// @param rssMib resident memory of the largest node
     /// @param peakRssMib the most resident memory of a node since its start

@@ -23,28 +23,29 @@ import java.util.function.IntConsumer;
 /// @param build whose libraries it uses
 /// @param isStore whether it is measured like the servers of the Redis protocol: under a
 ///   [RequestMix], and without the CPU time of the load
-record EmbeddedProcess(String system, String kind, QuorateBuild build, boolean isStore)
+/// @param hosts of the members that are processes of their own
+record EmbeddedProcess(
+        String system, String kind, QuorateBuild build, boolean isStore, List<BenchHost> hosts)
         implements Subject {
     /// Until the JIT compiler has compiled the frequent code.
     private static final Duration WARM_UP = Duration.ofSeconds(30);
 
     private static final List<String> ONE_GROUP = List.of("aeron", "etcd");
-    private static final int MEMBERS = 3;
 
     /// Requests of a workload that the process is given, and repeats.
     private static final int TRACE_REQUESTS = 1 << 20;
 
     static EmbeddedProcess of(QuorateBuild build) throws IOException {
         build.peers(); // fails if it is not built
-        return new EmbeddedProcess(build.system(), "quorate", build, false);
+        return new EmbeddedProcess(build.system(), "quorate", build, false, BenchHost.LOOPBACK);
     }
 
     static EmbeddedProcess peer(String system) {
-        return new EmbeddedProcess(system, system, QuorateBuild.CURRENT, false);
+        return new EmbeddedProcess(system, system, QuorateBuild.CURRENT, false, BenchHost.LOOPBACK);
     }
 
-    static EmbeddedProcess etcdServers() {
-        return new EmbeddedProcess("etcd", "etcd", QuorateBuild.CURRENT, true);
+    static EmbeddedProcess etcdServers(List<BenchHost> hosts) {
+        return new EmbeddedProcess("etcd", "etcd", QuorateBuild.CURRENT, true, hosts);
     }
 
     @Override
@@ -86,7 +87,7 @@ record EmbeddedProcess(String system, String kind, QuorateBuild build, boolean i
                 isStore
                         ? process.children().map(ProcessHandle::pid).toList()
                         : List.of(process.pid());
-        return new Running(pids, MEMBERS, List.of(child), child::stop);
+        return new Running(pids, BenchHost.MEMBERS, List.of(child), child::stop);
     }
 
     private List<String> command(Path home, int groups, DataSet data) throws IOException {
@@ -108,6 +109,8 @@ record EmbeddedProcess(String system, String kind, QuorateBuild build, boolean i
         command.add(home.toString());
         command.add(Integer.toString(groups));
         command.add(Integer.toString(data.valueBytes()));
+        hosts.forEach(
+                host -> command.add(host.address() + " " + String.join(" ", host.launcher())));
         return command;
     }
 
@@ -150,7 +153,7 @@ record EmbeddedProcess(String system, String kind, QuorateBuild build, boolean i
 
         @Override
         public boolean supports(Load load) {
-            return load.isOwnLoop();
+            return load.isOwnLoop() && !load.isBatch();
         }
 
         @Override

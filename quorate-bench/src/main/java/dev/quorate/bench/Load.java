@@ -32,10 +32,14 @@ record Load(String generator, String operation, int outstanding, int connections
         }
         RequestMix mix = RequestMix.named(form.group(1));
         boolean isOwn = generator.equals(LOOP);
-        if (!isOwn && mix.isYcsb()) {
+        if (!isOwn && mix != RequestMix.SET && mix != RequestMix.GET) {
             throw new CommandFailure(
                     "redis-benchmark cannot send %s. Name it in --operations."
                             .formatted(mix.label()));
+        }
+        if (form.group(2) == null && mix == RequestMix.SET_BATCH) {
+            throw new CommandFailure(
+                    "set-batch needs its clients and their pipeline, as in set-batch:30x100.");
         }
         if (form.group(2) == null) {
             return outstanding.stream()
@@ -50,6 +54,10 @@ record Load(String generator, String operation, int outstanding, int connections
 
     boolean isOwnLoop() {
         return generator.equals(LOOP);
+    }
+
+    boolean isBatch() {
+        return operation.equals(RequestMix.SET_BATCH.label());
     }
 
     /// Requests in progress on each connection; 0 if the connections differ in that.

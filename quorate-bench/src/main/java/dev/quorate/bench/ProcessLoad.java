@@ -18,20 +18,29 @@ final class ProcessLoad implements LoadTarget {
     private final String system;
     private final List<String> addresses;
     private final DataSet data;
-    private final boolean waitsForAof;
+    private final Port port;
     private final RedisBenchmark redisBenchmark;
 
     /// Differs between the runs, so that a run does not read what the last one left in the caches.
     private long seed;
 
+    /// What the addresses are.
+    enum Port {
+        /// Each serves some slots.
+        CLUSTER,
+        /// Each serves all keys. Only [RequestMix#SET_BATCH] uses others than the first.
+        PLAIN,
+        /// Like [#PLAIN], and a write counts only after `WAITAOF`.
+        WAITAOF
+    }
+
     /// @param addresses `host:port` of every node that takes requests
-    /// @param waitsForAof whether a write counts only after `WAITAOF`
-    ProcessLoad(String system, List<String> addresses, DataSet data, boolean waitsForAof) {
+    ProcessLoad(String system, List<String> addresses, DataSet data, Port port) {
         this.system = system;
         this.addresses = addresses;
         this.data = data;
-        this.waitsForAof = waitsForAof;
-        redisBenchmark = new RedisBenchmark(addresses, data);
+        this.port = port;
+        redisBenchmark = new RedisBenchmark(addresses.getFirst(), data);
     }
 
     @Override
@@ -39,9 +48,15 @@ final class ProcessLoad implements LoadTarget {
         return system;
     }
 
+    /// With `--cluster`, `redis-benchmark` would give its keys hash tags, in version 7.0 one for
+    /// each node. That is another load than the other systems get.
     @Override
     public boolean supports(Load load) {
-        return load.isOwnLoop() || !waitsForAof;
+        return switch (port) {
+            case CLUSTER -> load.isOwnLoop() && !load.isBatch();
+            case PLAIN -> true;
+            case WAITAOF -> load.isOwnLoop();
+        };
     }
 
     @Override
@@ -63,6 +78,12 @@ final class ProcessLoad implements LoadTarget {
             UsageMeter.pause(settle);
             return redisBenchmark.run(load, measured, meter);
         }
+        if (load.isBatch()) {
+            try (BatchLoop loop =
+                    new BatchLoop(addresses, load, port == Port.WAITAOF, data, seed++)) {
+                return loop.run(settle, measured, meter);
+            }
+        }
         try (LoadLoop loop = connect(RequestMix.named(load.operation()), load.connections())) {
             LoadLoop.Result result =
                     loop.run(load.outstanding(), settle, measured, meter::begin, meter::end);
@@ -72,6 +93,7 @@ final class ProcessLoad implements LoadTarget {
 
     /// @param connections 0 for one per node
     LoadLoop connect(RequestMix mix, int connections) throws IOException {
-        return new LoadLoop(addresses, connections, waitsForAof, mix, data, seed++);
+        List<String> used = port == Port.CLUSTER ? addresses : addresses.subList(0, 1);
+        return new LoadLoop(used, connections, port == Port.WAITAOF, mix, data, seed++);
     }
 }

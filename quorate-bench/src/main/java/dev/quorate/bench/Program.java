@@ -13,12 +13,17 @@ enum Program {
     REDIS_SERVER("redis-server", "redis-server", "redis-server"),
     REDIS_BENCHMARK("redis-benchmark", "redis-tools", "redis-server"),
     VALKEY_SERVER("valkey-server", "valkey-server", "valkey-server"),
-    ETCD("etcd", "etcd-server", "etcd");
+    ETCD("etcd", "etcd-server", "etcd"),
+    IP("ip", "iproute2", ""),
+    UNSHARE("unshare", "util-linux", ""),
+    NSENTER("nsenter", "util-linux", ""),
+    SETPRIV("setpriv", "util-linux", "");
 
     private final String command;
     private final String debianPackage;
     private final String condaPackage;
 
+    /// @param condaPackage empty for a part of the operating system
     Program(String command, String debianPackage, String condaPackage) {
         this.command = command;
         this.debianPackage = debianPackage;
@@ -36,6 +41,11 @@ enum Program {
 
     /// @throws CommandFailure that says how to install it, if it is missing
     void require() {
+        if (!isInstalled() && condaPackage.isEmpty()) {
+            throw new CommandFailure(
+                    "%s is not on the PATH. Install the package %s."
+                            .formatted(command, debianPackage));
+        }
         if (!isInstalled()) {
             throw new CommandFailure(
                     ("%s is not on the PATH. Install it from Debian (apt-get install %s), or from"

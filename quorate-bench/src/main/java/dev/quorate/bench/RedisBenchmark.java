@@ -33,19 +33,14 @@ final class RedisBenchmark {
             Pattern.compile(
                     "(?:Error|ERROR|Could not connect|Cluster slots configuration changed).*");
 
-    private final List<String> addresses;
+    private final String address;
     private final DataSet data;
     private final Map<Load, Double> rates = new HashMap<>();
 
-    /// @param addresses several for a cluster
-    RedisBenchmark(List<String> addresses, DataSet data) {
-        this.addresses = addresses;
+    /// @param address of a server that has all keys
+    RedisBenchmark(String address, DataSet data) {
+        this.address = address;
         this.data = data;
-    }
-
-    /// Whether a version sends all requests for a node to its first slot, and so to one group.
-    static boolean usesOneSlotPerNode(String versionLine) {
-        return versionLine.matches("redis-benchmark (6\\.|7\\.[02]\\.).*");
     }
 
     Sample run(Load load, Duration time, UsageMeter meter) throws IOException {
@@ -74,12 +69,9 @@ final class RedisBenchmark {
     }
 
     List<String> command(Load load, long requests) {
-        InetSocketAddress first = RespRequest.address(addresses.getFirst());
+        InetSocketAddress server = RespRequest.address(address);
         List<String> command = new ArrayList<>(List.of(Program.REDIS_BENCHMARK.command()));
-        if (addresses.size() > 1) {
-            command.add("--cluster");
-        }
-        command.addAll(List.of("-h", first.getHostString(), "-p", "" + first.getPort()));
+        command.addAll(List.of("-h", server.getHostString(), "-p", "" + server.getPort()));
         command.addAll(List.of("-r", "" + data.keys(), "-d", "" + data.valueBytes()));
         command.addAll(List.of("-c", "" + load.connections(), "-P", "" + load.pipeline()));
         command.addAll(List.of("-t", load.operation(), "-n", "" + requests));
@@ -88,9 +80,8 @@ final class RedisBenchmark {
 
     /// Reads the program's output. A run that ended early has errors and no throughput.
     ///
-    /// With threads, which `--cluster` implies, the program notices its end only at the next
-    /// progress report, up to 250 ms late, and its summary counts that time. The average in the
-    /// last progress report is exact.
+    /// The program may notice its end only at the next progress report, up to 250 ms late, and its
+    /// summary counts that time. The average in the last progress report is exact.
     static Sample parse(String output, long requests) {
         List<String> errors = ERROR.matcher(output).results().map(MatchResult::group).toList();
         String lastError = errors.isEmpty() ? "" : errors.getLast();

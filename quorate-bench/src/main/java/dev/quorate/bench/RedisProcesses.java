@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Servers of Redis or Valkey, which fsync their logs before each reply.
-record RedisProcesses(String system, Program program, Replication replication) implements Subject {
+record RedisProcesses(
+        String system, Program program, Replication replication, List<BenchHost> hosts)
+        implements Subject {
     private static final int POLLS_MAX = 600;
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Pattern VERSION = Pattern.compile(" v=(\\d+)\\.(\\d+)");
@@ -31,23 +33,25 @@ record RedisProcesses(String system, Program program, Replication replication) i
         WAITAOF
     }
 
-    static RedisProcesses alone() {
-        return new RedisProcesses("redis", Program.REDIS_SERVER, Replication.NONE);
+    static RedisProcesses alone(List<BenchHost> hosts) {
+        return new RedisProcesses("redis", Program.REDIS_SERVER, Replication.NONE, hosts);
     }
 
-    static RedisProcesses chained() {
-        return new RedisProcesses("redis-chain", Program.REDIS_SERVER, Replication.CHAIN);
+    static RedisProcesses chained(List<BenchHost> hosts) {
+        return new RedisProcesses("redis-chain", Program.REDIS_SERVER, Replication.CHAIN, hosts);
     }
 
     /// Valkey, or else a Redis that has `WAITAOF`.
-    static RedisProcesses waitingForAof() throws IOException {
+    static RedisProcesses waitingForAof(List<BenchHost> hosts) throws IOException {
         boolean usesRedis =
                 !Program.VALKEY_SERVER.isInstalled()
                         && Program.REDIS_SERVER.isInstalled()
                         && hasWaitAof(Program.REDIS_SERVER.version());
         return usesRedis
-                ? new RedisProcesses("redis-waitaof", Program.REDIS_SERVER, Replication.WAITAOF)
-                : new RedisProcesses("valkey-waitaof", Program.VALKEY_SERVER, Replication.WAITAOF);
+                ? new RedisProcesses(
+                        "redis-waitaof", Program.REDIS_SERVER, Replication.WAITAOF, hosts)
+                : new RedisProcesses(
+                        "valkey-waitaof", Program.VALKEY_SERVER, Replication.WAITAOF, hosts);
     }
 
     /// The command came with 7.2.
@@ -84,36 +88,44 @@ record RedisProcesses(String system, Program program, Replication replication) i
                 Path directory = Files.createDirectories(home.resolve("redis-" + server));
                 processes.add(start(directory, port, started));
                 started.add(port);
-                awaitReady(processes.getLast(), port, server > 0, directory);
+                awaitReady(processes.getLast(), hosts.get(server).at(port), server > 0, directory);
             }
         } catch (IOException | CommandFailure e) {
             stop(processes);
             throw e;
         }
-        List<String> primary = List.of("127.0.0.1:" + started.getFirst());
+        List<String> primary = List.of(hosts.getFirst().at(started.getFirst()));
+        ProcessLoad.Port kind =
+                replication == Replication.WAITAOF
+                        ? ProcessLoad.Port.WAITAOF
+                        : ProcessLoad.Port.PLAIN;
         return new Running(
                 processes.stream().map(Process::pid).toList(),
                 processes.size(),
-                List.of(new ProcessLoad(system, primary, data, replication == Replication.WAITAOF)),
+                List.of(new ProcessLoad(system, primary, data, kind)),
                 () -> stop(processes));
     }
 
     private Process start(Path directory, int port, List<Integer> before) throws IOException {
-        List<String> command = new ArrayList<>(List.of(program.command(), "--bind", "127.0.0.1"));
+        BenchHost host = hosts.get(before.size());
+        List<String> command =
+                new ArrayList<>(List.of(program.command(), "--bind", host.address()));
+        command.addAll(List.of("--protected-mode", "no")); // only the benchmark reaches the address
         command.addAll(List.of("--port", Integer.toString(port), "--dir", directory.toString()));
         command.addAll(List.of("--appendonly", "yes", "--appendfsync", "always", "--save", ""));
         command.addAll(List.of("--repl-diskless-sync-delay", "0"));
         if (!before.isEmpty()) {
-            int primary = replication == Replication.CHAIN ? before.getLast() : before.getFirst();
-            command.addAll(List.of("--replicaof", "127.0.0.1", Integer.toString(primary)));
+            int primary = replication == Replication.CHAIN ? before.size() - 1 : 0;
+            command.addAll(
+                    List.of("--replicaof", hosts.get(primary).address(), "" + before.get(primary)));
         }
-        return new ProcessBuilder(command)
+        return new ProcessBuilder(host.command(command))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();
     }
 
-    private void awaitReady(Process process, int port, boolean isReplica, Path directory)
+    private void awaitReady(Process process, String address, boolean isReplica, Path directory)
             throws IOException {
         List<String> expected =
                 List.of(
@@ -122,7 +134,7 @@ record RedisProcesses(String system, Program program, Replication replication) i
                         "aof_rewrite_in_progress:0");
         for (int poll = 0; poll < POLLS_MAX && process.isAlive(); poll++) {
             try {
-                Object reply = RespRequest.send("127.0.0.1:" + port, "INFO");
+                Object reply = RespRequest.send(address, "INFO");
                 if (reply.toString().lines().toList().containsAll(expected)) {
                     return;
                 }

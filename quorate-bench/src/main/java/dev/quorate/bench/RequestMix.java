@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /// YCSB on zipfian keys.
 enum RequestMix {
     SET(0, Access.WRITE),
+    /// Whole pipelines of keys that no other client uses: see [BatchLoop].
+    SET_BATCH(0, Access.WRITE),
     GET(100, Access.READ),
     YCSB_A(50, Access.WRITE),
     YCSB_B(95, Access.WRITE),
@@ -49,7 +51,7 @@ enum RequestMix {
     }
 
     boolean isYcsb() {
-        return this != SET && this != GET;
+        return this != SET && this != SET_BATCH && this != GET;
     }
 
     Access nextAccess(RandomGenerator random) {

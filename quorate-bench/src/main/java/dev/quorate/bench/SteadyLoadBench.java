@@ -70,7 +70,10 @@ public final class SteadyLoadBench extends ClusterBench {
         List<Long> pids = nodes.stream().map(ReadyFile.Node::pid).toList();
         ProcessLoad cluster =
                 new ProcessLoad(
-                        "quorate", addresses, new DataSet(DataSet.DEFAULT_KEYS, valueBytes), false);
+                        "quorate",
+                        addresses,
+                        new DataSet(DataSet.DEFAULT_KEYS, valueBytes),
+                        ProcessLoad.Port.CLUSTER);
         Load load = new Load(Load.LOOP, RequestMix.SET.label(), outstanding, 0);
         double most =
                 WarmUp.untilSteady(time ->

@@ -76,7 +76,7 @@ record ThreadProfile(
                 .max(Comparator.comparingDouble(ThreadCost::busiestUsPerOp))
                 .ifPresent(cost ->
                         lines.add(
-                                "ceiling with batches of this size: %.0f requests/s, set by one thread (%s) of node %d"
+                                "ceiling with batches of this size: %.0f requests/s, set by one thread (%s) of node %d; without the JIT compilers"
                                         .formatted(ceiling(cost), cost.kind(), cost.node())));
         return lines;
     }

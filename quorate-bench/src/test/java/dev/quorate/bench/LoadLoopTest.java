@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.bench.PipelinedConnection.Request;
 import dev.quorate.bench.RequestMix.Access;
 import dev.quorate.types.KeySlot;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -186,6 +189,51 @@ class LoadLoopTest {
                 }
                 assertThat(answered).isEqualTo(before == 0 ? List.of(2) : List.of(2, 0, 1));
             }
+        }
+    }
+
+    @Test
+    void batchesAreWholePipelinesOfKeysThatNoOtherClientUses() throws Exception {
+        Load load = Load.parse(Load.LOOP, "set-batch:2x5", List.of(), 0).getFirst();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                ServerSocket first = Nodes.open();
+                ServerSocket second = Nodes.open()) {
+            List<ServerSocket> servers = List.of(first, second);
+            List<Future<List<Object>>> keys =
+                    servers.stream()
+                            .map(server -> threads.submit(() -> answerBatches(server, 5)))
+                            .toList();
+            List<String> addresses =
+                    servers.stream().map(server -> "127.0.0.1:" + server.getLocalPort()).toList();
+            Sample sample;
+            try (BatchLoop loop = new BatchLoop(addresses, load, false, DATA, 1)) {
+                do {
+                    sample = loop.run(Duration.ZERO, SHORT, new UsageMeter(List.of()));
+                } while (sample.requests() < 100);
+            }
+
+            assertThat(sample.errors()).isZero();
+            assertThat(keys.getFirst().get())
+                    .isNotEmpty()
+                    .doesNotContainAnyElementsOf(keys.getLast().get());
+        }
+    }
+
+    /// Answers only whole pipelines; returns their keys when the client has left.
+    private static List<Object> answerBatches(ServerSocket server, int depth) {
+        List<Object> keys = new ArrayList<>();
+        try (Socket client = server.accept()) {
+            InputStream in = new BufferedInputStream(client.getInputStream());
+            while (true) {
+                for (int i = 0; i < depth; i++) {
+                    keys.add(((List<?>) RespRequest.reply(in)).get(1));
+                }
+                assertThat(in.available()).isZero();
+                client.getOutputStream()
+                        .write("+OK\r\n".repeat(depth).getBytes(StandardCharsets.US_ASCII));
+            }
+        } catch (IOException left) {
+            return keys;
         }
     }
 

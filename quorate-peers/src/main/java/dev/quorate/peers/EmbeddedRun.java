@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /// Runs one system in this process for `quorate bench`. Prints `ready`, and then obeys one command
@@ -61,10 +62,15 @@ public final class EmbeddedRun {
 
     private EmbeddedRun() {}
 
-    /// Arguments: system, directory, number of groups, bytes of a payload.
+    /// Arguments: system, directory, number of groups, bytes of a payload, and a [Setup.Host] for
+    /// each member.
     public static void main(String[] args) throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(EmbeddedRun::killChildren));
-        Setup setup = new Setup(Path.of(args[1]), Integer.parseInt(args[2]));
+        Setup setup =
+                new Setup(
+                        Path.of(args[1]),
+                        Integer.parseInt(args[2]),
+                        Stream.of(args).skip(4).map(Setup.Host::parse).toList());
         int status = 1;
         try {
             PeerSystem system = Kind.valueOf(args[0].toUpperCase(Locale.ROOT)).start(setup);

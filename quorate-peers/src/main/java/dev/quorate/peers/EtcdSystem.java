@@ -53,13 +53,14 @@ final class EtcdSystem implements Bank, LockService {
         List<Integer> ports = Setup.freePorts(2 * Setup.MEMBERS);
         StringJoiner members = new StringJoiner(",");
         for (int member = 0; member < Setup.MEMBERS; member++) {
-            members.add("m" + member + "=" + url(ports.get(Setup.MEMBERS + member)));
+            members.add("m" + member + "=" + url(setup, member, ports.get(Setup.MEMBERS + member)));
         }
         Files.createDirectories(setup.directory());
         for (int member = 0; member < Setup.MEMBERS; member++) {
-            String client = url(ports.get(member));
-            String peer = url(ports.get(Setup.MEMBERS + member));
-            List<String> command = new ArrayList<>(List.of("etcd", "--name", "m" + member));
+            String client = url(setup, member, ports.get(member));
+            String peer = url(setup, member, ports.get(Setup.MEMBERS + member));
+            List<String> command = new ArrayList<>(setup.hosts().get(member).launcher());
+            command.addAll(List.of("etcd", "--name", "m" + member));
             command.addAll(List.of("--data-dir", setup.member(member).toString()));
             command.addAll(List.of("--listen-client-urls", client));
             command.addAll(List.of("--advertise-client-urls", client));
@@ -74,8 +75,10 @@ final class EtcdSystem implements Bank, LockService {
                             .start());
         }
         for (int channel = 0; channel < CHANNELS; channel++) {
+            int member = channel % Setup.MEMBERS;
             system.channels.add(
-                    NettyChannelBuilder.forAddress("127.0.0.1", ports.get(channel % Setup.MEMBERS))
+                    NettyChannelBuilder.forAddress(
+                                    setup.hosts().get(member).address(), ports.get(member))
                             .usePlaintext()
                             .build());
         }
@@ -83,8 +86,8 @@ final class EtcdSystem implements Bank, LockService {
         return system;
     }
 
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    private static String url(Setup setup, int member, int port) {
+        return "http://" + setup.hosts().get(member).address() + ":" + port;
     }
 
     private boolean answers() {

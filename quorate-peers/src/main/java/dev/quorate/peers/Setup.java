@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +17,28 @@ import java.util.function.BooleanSupplier;
 /// What a system needs to start.
 ///
 /// @param directory for its data; empty
-record Setup(Path directory, int groups) {
+/// @param hosts for members that are processes of their own
+record Setup(Path directory, int groups, List<Host> hosts) {
     static final int MEMBERS = 3;
 
     private static final Duration START = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(20);
+
+    /// Where a member runs.
+    ///
+    /// @param launcher the words that run a command there
+    record Host(String address, List<String> launcher) {
+        /// Reads the address and these words, separated by spaces.
+        static Host parse(String text) {
+            List<String> words = List.of(text.strip().split(" ", -1));
+            return new Host(words.getFirst(), words.subList(1, words.size()));
+        }
+    }
+
+    /// With all members on loopback.
+    Setup(Path directory, int groups) {
+        this(directory, groups, Collections.nCopies(MEMBERS, new Host("127.0.0.1", List.of())));
+    }
 
     /// The directory of a member.
     Path member(int member) {

@@ -33,6 +33,7 @@ module dev.quorate.node {
             dev.quorate.entities;
     exports dev.quorate.node.call to
             dev.quorate.entities,
+            dev.quorate.kv,
             dev.quorate.listener,
             dev.quorate.sim;
     exports dev.quorate.node.formation to

@@ -56,6 +56,8 @@ final class MachineViews {
                     new BytesWriter()
                             .u8(views.use(KIND, snapshot) != null || open(snapshot) ? 1 : 0)
                             .finish();
+            case ViewRequest.OpenRows(long snapshot) ->
+                    new BytesWriter().u8(openRows(snapshot) ? 1 : 0).finish();
             case ViewRequest.Announce(NodeId by) -> {
                 takers.values().removeIf(micros -> Math.abs(nowMicros - micros) > TAKER_MICROS);
                 takers.put(by, nowMicros);
@@ -94,6 +96,19 @@ final class MachineViews {
             return false;
         }
         var _ = views.open(KIND, snapshot, () -> new View(view, reader));
+        return true;
+    }
+
+    private boolean openRows(long snapshot) {
+        Viewable<?> rows = views.rows();
+        if (rows == null) {
+            return false;
+        }
+        MaskedReader none =
+                (_, _) -> {
+                    throw new IllegalArgumentException("a view of rows is only lent to queries");
+                };
+        var _ = views.open(KIND, snapshot, () -> new View(share(rows), none));
         return true;
     }
 

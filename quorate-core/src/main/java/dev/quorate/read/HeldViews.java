@@ -1,5 +1,6 @@
 package dev.quorate.read;
 
+import dev.quorate.api.Viewable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -39,9 +40,22 @@ public final class HeldViews {
     /// In the order of their last use.
     private final LinkedHashMap<Key, Lease> leases = new LinkedHashMap<>();
 
+    private @Nullable Viewable<?> rows;
+
     /// Creates a registry with a monotonic clock.
     public HeldViews(LongSupplier nanos) {
         this.nanos = nanos;
+    }
+
+    /// Lets [ViewRequest.OpenRows] open views of the machine's rows. These are not the views that
+    /// the machine offers to snapshots and to an application's queries.
+    public void offerRows(Viewable<?> source) {
+        rows = source;
+    }
+
+    /// The argument of [#offerRows]; null for none.
+    public @Nullable Viewable<?> rows() {
+        return rows;
     }
 
     /// Opens a view, unless a repeated request has opened it already: a retry must not replace the

@@ -16,6 +16,10 @@ public sealed interface ViewRequest extends GroupQuery {
     /// no views.
     record Open(long snapshot) implements ViewRequest {}
 
+    /// Like [Open], for the view of [HeldViews#offerRows], which only [Lend] reads. Needs cluster
+    /// version 5.
+    record OpenRows(long snapshot) implements ViewRequest {}
+
     /// Reads the machine itself, under the snapshot's lock. The reply is the machine's.
     record ReadLocked(SlotSet mask, Bytes query) implements ViewRequest {}
 
@@ -53,6 +57,7 @@ public sealed interface ViewRequest extends GroupQuery {
     default BytesWriter writeTo(BytesWriter out) {
         switch (this) {
             case Open(long snapshot) -> out.u8(0).i64(snapshot);
+            case OpenRows(long snapshot) -> out.u8(0).i64(snapshot).u8(0);
             case ReadLocked(SlotSet mask, Bytes query) -> mask.writeTo(out.u8(1)).bytes(query);
             case Read(long snapshot, SlotSet mask, Bytes query) ->
                     mask.writeTo(out.u8(2).i64(snapshot)).bytes(query);
@@ -66,10 +71,15 @@ public sealed interface ViewRequest extends GroupQuery {
         return out;
     }
 
+    private static ViewRequest readOpen(BytesReader in) {
+        long snapshot = in.i64();
+        return in.hasMore() && in.below(1) == 0 ? new OpenRows(snapshot) : new Open(snapshot);
+    }
+
     /// Reads what [#writeTo] wrote.
     static ViewRequest read(BytesReader in) {
         return switch (in.below(8)) {
-            case 0 -> new Open(in.i64());
+            case 0 -> readOpen(in);
             case 1 -> new ReadLocked(SlotSet.read(in), in.bytes());
             case 2 -> new Read(in.i64(), SlotSet.read(in), in.bytes());
             case 3 -> new Renew(in.i64());

@@ -70,6 +70,8 @@ public enum ClusterFeature {
     PREFETCHED_GATHERS(ClusterVersion.V5),
     /// Rows of corrected Redis commands, which backups and archives may contain.
     CORRECTED_ROWS(ClusterVersion.V5),
+    /// Reads of many Redis keys on views of the rows.
+    READS_ON_VIEWS(ClusterVersion.V5),
     /// Redis writes that name the largest reply for which their client has memory.
     REPLY_LIMITS(ClusterVersion.V5),
     /// Nodes that confirm a changed Redis setting.

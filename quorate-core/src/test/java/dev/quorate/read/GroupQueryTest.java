@@ -26,6 +26,12 @@ class GroupQueryTest {
     }
 
     @Test
+    void aViewOfRowsHasOneMoreByteThanAView() {
+        check(new ViewRequest.Open(7), prefix(0xFD, "view").u8(0).i64(7));
+        check(new ViewRequest.OpenRows(7), prefix(0xFD, "view").u8(0).i64(7).u8(0));
+    }
+
+    @Test
     void queriesHaveTheBytesOfClusterVersionFour() {
         check(new GroupQuery.Application(Bytes.utf8("q")), new BytesWriter().u8('q'));
         check(

@@ -71,6 +71,7 @@ final class CrossSlotMix {
     private final int database;
     private final List<String> tags;
     private final List<String> writes;
+    private final List<String> reads = new ArrayList<>(READS);
     private long lastNumber = 100;
 
     /// @param database that clients have selected
@@ -104,7 +105,12 @@ final class CrossSlotMix {
     }
 
     RedisCall read() {
-        return call(RedisCall.Kind.READ, random.pick(READS));
+        return call(RedisCall.Kind.READ, random.pick(reads));
+    }
+
+    /// Makes most reads `MGET`s.
+    void readMany() {
+        reads.addAll(Collections.nCopies(2 * READS.size(), "mget @n @n @n @n @n"));
     }
 
     RedisCall write() {

@@ -24,7 +24,9 @@ public enum CrossSlotScenario implements CountingScenario {
     /// With or without faults, and some values are too large for a log entry.
     STORE_LARGE,
     /// With or without faults, on many keys in two slots. Two of them have the same hash.
-    STORE_KEYS;
+    STORE_KEYS,
+    /// With or without faults, and every `MGET` of several slots reads views.
+    STORE_VIEWS;
 
     @Override
     public String label() {
@@ -37,9 +39,12 @@ public enum CrossSlotScenario implements CountingScenario {
                 switch (this) {
                     case STORE_SLOTS -> false;
                     case STORE_SLOTS_CALM -> true;
-                    case STORE_LARGE, STORE_KEYS -> cluster.random().chance(0.3);
+                    case STORE_LARGE, STORE_KEYS, STORE_VIEWS -> cluster.random().chance(0.3);
                 };
         CrossSlotStore store = new CrossSlotStore(cluster, isCalm, this);
+        if (this == STORE_VIEWS) {
+            store.readViews();
+        }
         cluster.create(
                 store,
                 config(store.random),

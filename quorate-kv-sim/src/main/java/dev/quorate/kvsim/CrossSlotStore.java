@@ -2,10 +2,12 @@ package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
-import dev.quorate.gather.QueryLimits;
+import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.kvsim.SerialHistory.Operation;
 import dev.quorate.listener.client.CommandOrder;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.server.ClientInitializer;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
@@ -47,6 +49,7 @@ final class CrossSlotStore extends SimProgram {
     private final @Nullable LargeValues large;
     private final List<Caller> callers = new ArrayList<>();
     private final Map<StoreProcess, ClientInitializer> listeners = new HashMap<>();
+    private ViewReads.Sizes views = ViewReads.Sizes.DEFAULT;
     private int unknown;
 
     CrossSlotStore(SimCluster cluster, boolean isCalm, CrossSlotScenario scenario) {
@@ -80,6 +83,12 @@ final class CrossSlotStore extends SimProgram {
                         BurstClients.KEPT_BYTES);
     }
 
+    /// Makes reads on views frequent; before the nodes start.
+    void readViews() {
+        views = ViewReaders.SIZES;
+        mix.readMany();
+    }
+
     void startClients() {
         if (order == CommandOrder.CONNECTION && random.nextBoolean()) {
             repeat(Duration.ofMillis(60), messages::act);
@@ -104,19 +113,17 @@ final class CrossSlotStore extends SimProgram {
 
     @Override
     void prepare(StoreProcess process) {
-        var _ =
-                process.startQueries(
-                        QueryLimits.of(256, 1 << 20, 0),
-                        process.node.newTransactionClient(this::create));
+        process.startLookups(this::create);
+        ListenerOptions options =
+                RespChannel.options(ListenerRole.PLAIN)
+                        .withBytesMax(
+                                Limits.REQUEST_BYTES_MAX,
+                                large == null ? VALUE_BYTES : Limits.VALUE_BYTES_MAX)
+                        .withOrder(order);
         listeners.put(
                 process,
                 RespChannel.listener(
-                        process.node,
-                        RespChannel.options(ListenerRole.PLAIN)
-                                .withBytesMax(
-                                        Limits.REQUEST_BYTES_MAX,
-                                        large == null ? VALUE_BYTES : Limits.VALUE_BYTES_MAX)
-                                .withOrder(order)));
+                        process.node, options, new StoreClients(process.node, options), views));
     }
 
     /// Reads and deletes all keys.

@@ -8,7 +8,7 @@ import java.util.List;
 /// Gives two keys in different slots one expiry time, and reads them until they are gone, while
 /// vShards move and other keys are written. A request must find both or neither, and a key that a
 /// request has missed must not return.
-final class ExpiringPairs extends PlainPortStore {
+class ExpiringPairs extends PlainPortStore {
     private static final String SCRIPT =
             "return{redis.call('get',KEYS[1]),redis.call('get',ARGV[1])}";
 
@@ -21,10 +21,16 @@ final class ExpiringPairs extends PlainPortStore {
                     "eval " + SCRIPT + " 1 %1$s %2$s",
                     "eval_ro " + SCRIPT + " 1 %1$s %2$s");
 
+    private final List<String> reads;
     private long lastPair;
 
     ExpiringPairs(SimCluster cluster) {
+        this(cluster, READS);
+    }
+
+    ExpiringPairs(SimCluster cluster, List<String> reads) {
         super(cluster);
+        this.reads = reads;
     }
 
     @Override
@@ -60,7 +66,7 @@ final class ExpiringPairs extends PlainPortStore {
     }
 
     private void read(PlainClient client, String one, String other) {
-        String request = random.pick(READS).formatted(one, other);
+        String request = random.pick(reads).formatted(one, other);
         client.call(
                         request,
                         reply -> {

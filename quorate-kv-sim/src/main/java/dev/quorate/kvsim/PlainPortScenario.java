@@ -12,6 +12,8 @@ public enum PlainPortScenario implements CountingScenario {
     STORE_DOUBT,
     /// Keys expire during transactions: [ExpiringPairs].
     STORE_EXPIRY,
+    /// Reads on views beside a writer, and while keys expire: [ViewReaders].
+    STORE_VIEW_READS,
     /// Greedy clients share a node with modest ones: [GreedyClients].
     STORE_GREEDY,
     /// Requests use very many keys: [WideRequests].
@@ -33,6 +35,7 @@ public enum PlainPortScenario implements CountingScenario {
                 switch (this) {
                     case STORE_DOUBT -> new LostReplies(cluster);
                     case STORE_EXPIRY -> new ExpiringPairs(cluster);
+                    case STORE_VIEW_READS -> new ViewReaders(cluster);
                     case STORE_GREEDY -> new GreedyClients(cluster);
                     case STORE_WIDE -> new WideRequests(cluster);
                     case STORE_APART -> new DisjointKeys(cluster);
@@ -43,7 +46,7 @@ public enum PlainPortScenario implements CountingScenario {
                 switch (this) {
                     case STORE_GREEDY, STORE_WIDE ->
                             CrossSlotScenario.STORE_LARGE.config(store.random);
-                    case STORE_DOUBT, STORE_EXPIRY, STORE_APART ->
+                    case STORE_DOUBT, STORE_EXPIRY, STORE_APART, STORE_VIEW_READS ->
                             StoreScenario.STORE_CALM.config(store.random);
                     case FULL_DISKS -> ((FullDisks) store).config();
                 },

@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.listener.client.CommandOrder;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.server.ClientInitializer;
@@ -104,12 +105,16 @@ abstract class PlainPortStore extends SimProgram {
         return RespChannel.options(ListenerRole.PLAIN).withOrder(CommandOrder.CONNECTION);
     }
 
+    ViewReads.Sizes viewSizes() {
+        return ViewReads.Sizes.DEFAULT;
+    }
+
     @Override
     void prepare(StoreProcess process) {
         ListenerOptions options = options();
         StoreClients registry = new StoreClients(process.node, options);
         registries.put(process.id, registry);
-        listeners.put(process, RespChannel.listener(process.node, options, registry));
+        listeners.put(process, RespChannel.listener(process.node, options, registry, viewSizes()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.server.ShardCommands;
+import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.listener.client.CommandOrder;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.server.ClientInitializer;
@@ -66,8 +67,17 @@ final class RespChannel {
 
     /// A listener with these options and clients.
     static ClientInitializer listener(Cluster node, ListenerOptions options, StoreClients clients) {
+        return listener(node, options, clients, ViewReads.Sizes.DEFAULT);
+    }
+
+    /// The same with other sizes of reads on views.
+    static ClientInitializer listener(
+            Cluster node, ListenerOptions options, StoreClients clients, ViewReads.Sizes views) {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, clients, options.listeners().getFirst());
+        if (dispatcher.route().hasTransactions()) {
+            dispatcher.route().viewReads().limit(views);
+        }
         return ShardCommands.listener(dispatcher);
     }
 

@@ -1,7 +1,9 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.client.StoreClients;
+import dev.quorate.kv.transaction.KeyLookup;
 import dev.quorate.listener.server.ClientInitializer;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.SteppedNode;
@@ -39,6 +41,13 @@ final class StoreProcess extends SimScheduler {
     SimQueryPorts startQueries(QueryLimits limits, TransactionClient snapshots) {
         queries = new SimQueryPorts(cluster, this, limits, snapshots);
         return queries;
+    }
+
+    /// Starts queries that serve reads on views.
+    void startLookups(StateMachineFactory machines) {
+        startQueries(QueryLimits.of(256, 1 << 20, 0), node.newTransactionClient(machines))
+                .host
+                .register(KeyLookup.OPERATION);
     }
 
     /// Starts a listener, unless it runs.

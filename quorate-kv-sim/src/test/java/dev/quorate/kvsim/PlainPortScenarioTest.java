@@ -18,6 +18,12 @@ class PlainPortScenarioTest {
     }
 
     @Test
+    void aReadOnViewsNeedsOneAttemptAndHoldsNoWriterBack() {
+        assertThat(PlainPortScenario.STORE_VIEW_READS.count(1, 2))
+                .containsKeys("reads with one attempt", "live pairs", "expired pairs");
+    }
+
+    @Test
     void noGreedyClientMakesAModestOneFail() {
         assertThat(PlainPortScenario.STORE_GREEDY.count(1, 3))
                 .containsKeys(

@@ -16,6 +16,7 @@ import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kv.state.GrowingWrites;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.state.RedisProgram;
+import dev.quorate.kv.transaction.KeyLookup;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.QueryProvider;
 import dev.quorate.storage.Disk;
@@ -96,7 +97,7 @@ public final class KvStateMachines
 
     @Override
     public List<QueryFunction<?, ?>> functions() {
-        return List.of(KeyCount.OPERATION);
+        return List.of(KeyCount.OPERATION, KeyLookup.OPERATION);
     }
 
     /// A numeric property of RocksDB, such as `rocksdb.block-cache-usage`; empty with another

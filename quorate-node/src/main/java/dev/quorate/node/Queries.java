@@ -20,6 +20,7 @@ import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -168,6 +170,16 @@ public final class Queries {
     /// @hidden
     public <Q> Queries prefetching(GatherOperation<?, Q, ?> operation, Q request) {
         return with(changed -> changed.prefetched = QueryRequest.Named.of(operation, request));
+    }
+
+    /// Reads a view that the caller holds in one group, which has all of [#vshards].
+    ///
+    /// @hidden
+    public Queries atView(long view, GroupId group) {
+        var moment =
+                new QueryOptions.AtSnapshot(
+                        view, Collections.nCopies(VShardId.COUNT, group), () -> {});
+        return with(changed -> changed.snapshot = moment);
     }
 
     /// A lower memory limit on each node than half of `queries.memory`.

@@ -20,6 +20,7 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kv.transaction.ScriptReach;
 import dev.quorate.kv.transaction.SlotRequest;
+import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.listener.topology.HostPort;
@@ -78,6 +79,7 @@ public final class ShardRoute {
     private final ScriptReach scripts = new ScriptReach();
     private final LiveLeaders leaders = new LiveLeaders();
     private final @Nullable KeyTransactions transactions;
+    private final @Nullable ViewReads views;
     private final ForwardedWrites forwarded;
     private final Map<KvQuery, CompletableFuture<Reply>> awaited = new ConcurrentHashMap<>();
 
@@ -105,6 +107,7 @@ public final class ShardRoute {
         this.redirects = role != ListenerRole.PLAIN;
         this.forwarded = new ForwardedWrites(shards, cluster.scheduler(), deadline);
         TransactionRunner runner = TransactionRunner.of(cluster.shards());
+        this.views = runner == null ? null : new ViewReads(cluster, runner);
         this.transactions =
                 runner == null
                         ? null
@@ -262,7 +265,12 @@ public final class ShardRoute {
                         : SlotRequest.of(plan.slot(), plan.step());
         return replyOf(
                 List.of(request),
-                Objects.requireNonNull(transactions).runLarge(request, published));
+                viewReads()
+                        .runLarge(
+                                request,
+                                () ->
+                                        Objects.requireNonNull(transactions)
+                                                .runLarge(request, published)));
     }
 
     private CompletableFuture<Reply> transact(
@@ -272,7 +280,14 @@ public final class ShardRoute {
                     new Reply.Failure(
                             "CROSSSLOT keys in several slots need a server that runs in a node"));
         }
-        return replyOf(requests, transactions.run(requests, time, published));
+        return replyOf(
+                requests,
+                viewReads().run(requests, time, some -> transactions.run(some, time, published)));
+    }
+
+    /// The reads of many keys, if [#hasTransactions].
+    public ViewReads viewReads() {
+        return Objects.requireNonNull(views);
     }
 
     private CompletableFuture<Reply> replyOf(

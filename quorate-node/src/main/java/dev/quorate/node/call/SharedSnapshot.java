@@ -33,10 +33,10 @@ import java.util.function.IntConsumer;
 /// while they were locked. It is opened by one thread, and afterwards read by many.
 final class SharedSnapshot {
     /// A third of the time after which views expire.
-    private static final Duration RENEWAL = Duration.ofSeconds(3);
+    static final Duration RENEWAL = Duration.ofSeconds(3);
 
     /// Select the replicas that may have opened a view: this node's, and the leader.
-    private static final List<ReadLevel> REPLICAS = List.of(ReadLevel.LOCAL, ReadLevel.LEASE);
+    static final List<ReadLevel> REPLICAS = List.of(ReadLevel.LOCAL, ReadLevel.LEASE);
 
     private final ClientNode node;
     private final long id;

@@ -473,11 +473,24 @@ public final class RocksEngine implements Engine {
     private final class SnapshotView implements View {
         private final Snapshot snapshot;
         private final ReadOptions options;
+        private final ReadOptions cached;
 
         SnapshotView(Snapshot snapshot) {
             this.snapshot = snapshot;
             // a long scan must not evict the rows that clients read
             this.options = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
+            this.cached = new ReadOptions().setSnapshot(snapshot);
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            try {
+                byte[] value =
+                        db.<byte @Nullable []>use(open -> open.get(cached, key.toByteArray()));
+                return value == null ? null : Bytes.wrap(value);
+            } catch (RocksDBException e) {
+                throw unread("read from", e);
+            }
         }
 
         @Override
@@ -498,6 +511,7 @@ public final class RocksEngine implements Engine {
         public void close() {
             if (options.isOwningHandle()) {
                 options.close();
+                cached.close();
                 try {
                     db.<@Nullable Void>use(open -> {
                         open.releaseSnapshot(snapshot);

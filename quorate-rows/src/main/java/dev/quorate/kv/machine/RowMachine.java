@@ -142,6 +142,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     @Override
     public void holdViewsIn(HeldViews views) {
         export.holdViewsIn(views);
+        views.offerRows(this::freeze);
     }
 
     @Override

@@ -10,16 +10,18 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Reads on views, with [#SIZES]. Beside a writer to its slots, a slow `MGET` must lock each group
-/// once, and no write may wait for it longer than two commits. Then keys expire and vShards move,
-/// as in [ExpiringPairs].
+/// once, and no write may wait for it longer than two commits. It must see no part of a
+/// transaction. Then keys expire and vShards move, as in [ExpiringPairs].
 final class ViewReaders extends ExpiringPairs {
     /// Every read of several slots uses views, and a few keys need several pages.
     static final ViewReads.Sizes SIZES = new ViewReads.Sizes(2, 24);
@@ -65,8 +67,39 @@ final class ViewReaders extends ExpiringPairs {
                 writer,
                 keys,
                 commitNanos);
+        readBesideTransactions(reader, writer);
         stall(0);
         super.run();
+    }
+
+    /// A slow read must find each `MSET` whole or not at all, also while vShards move.
+    private void readBesideTransactions(PlainClient reader, PlainClient writer) {
+        List<String> keys =
+                CrossSlotMix.TAGS.stream()
+                        .flatMap(tag -> Stream.of(tag + "first-of-all", tag + "last-of-all"))
+                        .toList();
+        repeat(
+                Duration.ofMillis(60),
+                () -> {
+                    if (writer.isIdle()) {
+                        String value = " " + random.nextInt(1_000_000) + " ";
+                        writer.call("mset " + String.join(value, keys) + value, _ -> {}).send();
+                    }
+                });
+        repeat(Duration.ofMillis(300), new MoveOperator(this)::act);
+        reader.call(
+                        "mget " + String.join(" ", keys),
+                        reply -> {
+                            if (Stream.of(reply.split("[\\[,\\]]")).skip(1).distinct().count()
+                                    > 1) {
+                                throw cluster.unsafe(
+                                        "beside MSETs of all its keys, MGET replies " + reply);
+                            }
+                        })
+                .send();
+        cluster.await("the read", ClusterRest.LIMIT, () -> reader.isIdle() ? "" : "it waits");
+        stop();
+        new ClusterRest(this).await();
     }
 
     private void stall(double chance) {

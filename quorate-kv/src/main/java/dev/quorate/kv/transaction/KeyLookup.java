@@ -37,8 +37,11 @@ public final class KeyLookup {
                             in -> new Request(in.i64(), in.below(2) == 1, in.i32(), in.list())),
                     Formats.of(
                             (out, found) ->
-                                    out.i64(found.firstExpiryMicros()).bytes(found.values()),
-                            in -> new Found(in.i64(), in.bytes())),
+                                    out.i64(found.firstExpiryMicros())
+                                            .i32(found.keys())
+                                            .i32(found.present())
+                                            .bytes(found.values()),
+                            in -> new Found(in.i64(), in.i32(), in.i32(), in.bytes())),
                     KeyLookup::lookUp,
                     (_, _, _) -> {
                         throw new IllegalArgumentException("a lookup reads one group");
@@ -54,8 +57,15 @@ public final class KeyLookup {
     /// The reply.
     ///
     /// @param firstExpiryMicros of the keys that are [#PRESENT]
-    /// @param values of the first keys; it ends before a value that is too long
-    public record Found(long firstExpiryMicros, Bytes values) {}
+    /// @param keys how many were looked up, from the first on; they end before a value that is too
+    ///   long
+    /// @param present how many of these are [#PRESENT]
+    public record Found(long firstExpiryMicros, int keys, int present, Bytes values) {
+        /// The size of the values themselves, if they were wanted.
+        long valueBytes() {
+            return values.length() - keys - (long) Integer.BYTES * present;
+        }
+    }
 
     private KeyLookup() {}
 
@@ -64,7 +74,9 @@ public final class KeyLookup {
         long pageBytes = Math.min(asked.pageBytes(), bytesMax);
         BytesWriter out = new BytesWriter();
         long firstExpiryMicros = Cell.NEVER;
-        for (int i = 0; i < asked.keys().size() && out.length() < pageBytes; i++) {
+        int present = 0;
+        int i = 0;
+        for (; i < asked.keys().size() && out.length() < pageBytes; i++) {
             if (i % CHECKED_TOGETHER == 0) {
                 budget.check();
             }
@@ -78,13 +90,14 @@ public final class KeyLookup {
             }
             if (!asked.wantsValues()) {
                 out.u8(PRESENT);
-            } else if (cell.value().length() <= bytesMax) {
+            } else if (cell.kind() == Cell.STRING && cell.value().length() <= bytesMax) {
                 out.u8(PRESENT).bytes(cell.value());
             } else {
                 break;
             }
+            present++;
             firstExpiryMicros = Math.min(firstExpiryMicros, cell.expiryMicros());
         }
-        return new Found(firstExpiryMicros, out.finish());
+        return new Found(firstExpiryMicros, i, present, out.finish());
     }
 }

@@ -53,6 +53,10 @@ final class ViewLookups {
         record Unread() implements Result {}
     }
 
+    /// The reply for the keys at the positions `wanted`, from `from` on.
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Page(KeyLookup.Found found, int[] wanted, int from) {}
+
     private final SlotViews views;
     private final SlotRequest request;
     private final boolean isLarge;
@@ -67,7 +71,7 @@ final class ViewLookups {
     /// Where each vShard begins in `positions`.
     private final int[] starts = new int[VShardId.COUNT + 1];
 
-    private final Reply[] values;
+    private final Queue<Page> pages = new ConcurrentLinkedQueue<>();
     private final AtomicLong present = new AtomicLong();
     private final AtomicLong valueBytes = new AtomicLong();
     private final AtomicReference<@Nullable Result> early = new AtomicReference<>();
@@ -86,8 +90,6 @@ final class ViewLookups {
         this.isCancelled = isCancelled;
         keys = StepKeys.of(request.step());
         wantsValues = request.step() instanceof Step.Ask(KvQuery.GetMany _);
-        values = new Reply[wantsValues ? keys.size() : 0];
-        Arrays.fill(values, Reply.NIL);
         positions = new int[keys.size()];
         sortByVShard();
     }
@@ -156,10 +158,11 @@ final class ViewLookups {
                                     page(wanted, done)));
             if (found.firstExpiryMicros() <= views.latestMicros()) {
                 early.compareAndSet(null, new Result.Expired());
-            } else if (found.values().isEmpty() || isCancelled.getAsBoolean()) {
+            } else if (found.keys() == 0 || isCancelled.getAsBoolean()) {
                 early.compareAndSet(null, new Result.Unread());
             } else {
-                done = take(found.values(), wanted, done);
+                take(new Page(found, wanted, done));
+                done += found.keys();
             }
             if (valueBytes.get() > Limits.ANSWER_BYTES_MAX) {
                 early.compareAndSet(
@@ -194,26 +197,13 @@ final class ViewLookups {
         return page;
     }
 
-    /// Keeps the values of a reply while the request has memory for them, and counts all.
-    ///
-    /// @return the first of `wanted` that is still missing
-    private int take(Bytes page, int[] wanted, int from) {
-        BytesReader in = new BytesReader(page);
-        int next = from;
-        for (; in.hasMore(); next++) {
-            if (in.below(2) == KeyLookup.ABSENT) {
-                continue;
-            }
-            if (wantsValues) {
-                Bytes value = in.bytes();
-                if (valueBytes.addAndGet(value.length()) <= roomBytes()) {
-                    values[wanted[next]] = new Reply.Bulk(value);
-                }
-            } else {
-                present.incrementAndGet();
-            }
+    /// Keeps a page while the request has memory for it, and counts all. Values become objects only
+    /// at the end: garbage collections would copy each of them, and stop the writers meanwhile.
+    private void take(Page page) {
+        present.addAndGet(page.found().present());
+        if (wantsValues && valueBytes.addAndGet(page.found().valueBytes()) <= roomBytes()) {
+            pages.add(page);
         }
-        return next;
     }
 
     private long roomBytes() {
@@ -225,6 +215,16 @@ final class ViewLookups {
     private Reply reply() {
         if (!wantsValues) {
             return new Reply.Int(present.get());
+        }
+        Reply[] values = new Reply[keys.size()];
+        Arrays.fill(values, Reply.NIL);
+        for (Page page = pages.poll(); page != null; page = pages.poll()) {
+            BytesReader in = new BytesReader(page.found().values());
+            for (int i = 0; i < page.found().keys(); i++) {
+                if (in.below(2) == KeyLookup.PRESENT) {
+                    values[page.wanted()[page.from() + i]] = new Reply.Bulk(in.bytes());
+                }
+            }
         }
         Reply reply = new Reply.Sequence(Arrays.asList(values));
         boolean fits =

@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlainPortScenarioTest {
@@ -18,6 +19,7 @@ class PlainPortScenarioTest {
     }
 
     @Test
+    @Tag("full")
     void aReadOnViewsNeedsOneAttemptAndHoldsNoWriterBack() {
         assertThat(PlainPortScenario.STORE_VIEW_READS.count(1, 2))
                 .containsKeys("reads with one attempt", "live pairs", "expired pairs");

@@ -1,6 +1,7 @@
 package dev.quorate.kv.transaction;
 
 import dev.quorate.kv.keyspace.Cell;
+import dev.quorate.kv.keyspace.StringPages;
 import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
@@ -90,8 +91,8 @@ public final class KeyLookup {
             }
             if (!asked.wantsValues()) {
                 out.u8(PRESENT);
-            } else if (cell.kind() == Cell.STRING && cell.value().length() <= bytesMax) {
-                out.u8(PRESENT).bytes(cell.value());
+            } else if (cell.length() <= bytesMax) {
+                out.u8(PRESENT).bytes(valueOf(frozen, asked.keys().get(i), cell));
             } else {
                 break;
             }
@@ -99,5 +100,13 @@ public final class KeyLookup {
             firstExpiryMicros = Math.min(firstExpiryMicros, cell.expiryMicros());
         }
         return new Found(firstExpiryMicros, i, present, out.finish());
+    }
+
+    private static Bytes valueOf(FrozenRows frozen, Bytes key, Cell string) {
+        return string.isPaged()
+                ? Bytes.wrap(
+                        new StringPages(frozen.view(), frozen.rows(), key, string)
+                                .read(0, string.length()))
+                : string.value();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.KvStateMachines;
+import dev.quorate.kv.keyspace.StringPages;
 import dev.quorate.kv.server.Client;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
@@ -71,6 +72,14 @@ class ViewReadsTest {
         assertThat(client.call("EXISTS" + keys + MISSING)).isEqualTo(":6");
         assertThat(client.call("TOUCH" + keys + MISSING)).isEqualTo(":6");
         assertThat(node.queries().status().started()).isEqualTo(before + 3 * groups);
+    }
+
+    @Test
+    void aStringInPagesIsReadWhole() throws IOException {
+        String value = "0123456789".repeat(StringPages.UNPAGED_BYTES_MAX / 9);
+        client.callWith("SET", "paged", value);
+
+        assertThat(client.call("MGET paged" + MISSING)).isEqualTo("[" + value + NILS + "]");
     }
 
     @Test

@@ -267,7 +267,7 @@ class TransactionCallsTest {
                             @Override
                             public <W extends Workspace, R> CompletableFuture<R> run(
                                     TransactionJob<W, R> job) {
-                                locked.add(job.slots());
+                                locked.add(job.locks().slots());
                                 return mayLock.thenCompose(_ -> real.run(job));
                             }
                         });

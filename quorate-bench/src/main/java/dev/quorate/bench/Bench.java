@@ -93,8 +93,8 @@ public final class Bench implements Callable<Integer> {
             split = ",",
             paramLabel = "LOAD",
             description =
-                    "Loads of the program redis-benchmark, such as set:256,set:50x16,get:256. Not"
-                            + " for the cluster port, where it would use other keys.")
+                    "Loads of the program redis-benchmark, such as set:256,set:50x16,get:256. On"
+                            + " the cluster port it uses other keys than on the others.")
     private List<String> redisBenchmark = List.of();
 
     @Option(
@@ -244,6 +244,11 @@ public final class Bench implements Callable<Integer> {
         List<Subject> subjects = subjects(hosts);
         List<String> programs = versions(subjects);
         programs.forEach(this::say);
+        if (programs.stream().anyMatch(RedisBenchmark::usesOneSlotPerNode)) {
+            say(
+                    "On the cluster port this redis-benchmark uses one slot of each node, so three"
+                            + " groups at most. The loads of --operations use all groups.");
+        }
         String conditions = (embedded ? EMBEDDED : PROCESSES).formatted(network);
         say(conditions);
         Files.createDirectories(directory);
@@ -325,10 +330,8 @@ public final class Bench implements Callable<Integer> {
         for (String text : operations.isEmpty() && loads.isEmpty() ? List.of("set") : operations) {
             loads.addAll(Load.parse(Load.LOOP, text, outstanding, connections));
         }
-        if (!ports.contains("plain")
-                && loads.stream().anyMatch(load -> load.isBatch() || !load.isOwnLoop())) {
-            throw new CommandFailure(
-                    "set-batch and --redis-benchmark need the plain port. Add --ports plain.");
+        if (!ports.contains("plain") && loads.stream().anyMatch(Load::isBatch)) {
+            throw new CommandFailure("set-batch needs the plain port. Add --ports plain.");
         }
         LoadPlan.Fill fill = LoadPlan.Fill.NONE;
         if (embedded) {

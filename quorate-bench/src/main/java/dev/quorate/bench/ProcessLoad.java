@@ -40,7 +40,7 @@ final class ProcessLoad implements LoadTarget {
         this.addresses = addresses;
         this.data = data;
         this.port = port;
-        redisBenchmark = new RedisBenchmark(addresses.getFirst(), data);
+        redisBenchmark = new RedisBenchmark(usual(), data);
     }
 
     @Override
@@ -48,12 +48,14 @@ final class ProcessLoad implements LoadTarget {
         return system;
     }
 
-    /// With `--cluster`, `redis-benchmark` would give its keys hash tags, in version 7.0 one for
-    /// each node. That is another load than the other systems get.
+    private List<String> usual() {
+        return port == Port.CLUSTER ? addresses : addresses.subList(0, 1);
+    }
+
     @Override
     public boolean supports(Load load) {
         return switch (port) {
-            case CLUSTER -> load.isOwnLoop() && !load.isBatch();
+            case CLUSTER -> !load.isBatch();
             case PLAIN -> true;
             case WAITAOF -> load.isOwnLoop();
         };
@@ -93,7 +95,6 @@ final class ProcessLoad implements LoadTarget {
 
     /// @param connections 0 for one per node
     LoadLoop connect(RequestMix mix, int connections) throws IOException {
-        List<String> used = port == Port.CLUSTER ? addresses : addresses.subList(0, 1);
-        return new LoadLoop(used, connections, port == Port.WAITAOF, mix, data, seed++);
+        return new LoadLoop(usual(), connections, port == Port.WAITAOF, mix, data, seed++);
     }
 }

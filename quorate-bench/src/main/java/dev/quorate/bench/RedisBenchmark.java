@@ -33,14 +33,19 @@ final class RedisBenchmark {
             Pattern.compile(
                     "(?:Error|ERROR|Could not connect|Cluster slots configuration changed).*");
 
-    private final String address;
+    private final List<String> addresses;
     private final DataSet data;
     private final Map<Load, Double> rates = new HashMap<>();
 
-    /// @param address of a server that has all keys
-    RedisBenchmark(String address, DataSet data) {
-        this.address = address;
+    /// @param addresses several for a cluster
+    RedisBenchmark(List<String> addresses, DataSet data) {
+        this.addresses = addresses;
         this.data = data;
+    }
+
+    /// Whether a version sends all requests for a node to its first slot, and so to one group.
+    static boolean usesOneSlotPerNode(String versionLine) {
+        return versionLine.matches("redis-benchmark (6\\.|7\\.[02]\\.).*");
     }
 
     Sample run(Load load, Duration time, UsageMeter meter) throws IOException {
@@ -69,9 +74,12 @@ final class RedisBenchmark {
     }
 
     List<String> command(Load load, long requests) {
-        InetSocketAddress server = RespRequest.address(address);
+        InetSocketAddress first = RespRequest.address(addresses.getFirst());
         List<String> command = new ArrayList<>(List.of(Program.REDIS_BENCHMARK.command()));
-        command.addAll(List.of("-h", server.getHostString(), "-p", "" + server.getPort()));
+        if (addresses.size() > 1) {
+            command.add("--cluster");
+        }
+        command.addAll(List.of("-h", first.getHostString(), "-p", "" + first.getPort()));
         command.addAll(List.of("-r", "" + data.keys(), "-d", "" + data.valueBytes()));
         command.addAll(List.of("-c", "" + load.connections(), "-P", "" + load.pipeline()));
         command.addAll(List.of("-t", load.operation(), "-n", "" + requests));
@@ -80,8 +88,9 @@ final class RedisBenchmark {
 
     /// Reads the program's output. A run that ended early has errors and no throughput.
     ///
-    /// The program may notice its end only at the next progress report, up to 250 ms late, and its
-    /// summary counts that time. The average in the last progress report is exact.
+    /// With threads, which `--cluster` implies, the program notices its end only at the next
+    /// progress report, up to 250 ms late, and its summary counts that time. The average in the
+    /// last progress report is exact.
     static Sample parse(String output, long requests) {
         List<String> errors = ERROR.matcher(output).results().map(MatchResult::group).toList();
         String lastError = errors.isEmpty() ? "" : errors.getLast();

@@ -55,29 +55,18 @@ class RedisBenchmarkTest {
     }
 
     @Test
-    void aLoadBecomesItsOptions() {
-        RedisBenchmark program = new RedisBenchmark("127.0.0.1:1", new DataSet(100_000, 128));
+    void severalAddressesAreACluster() {
+        RedisBenchmark program =
+                new RedisBenchmark(
+                        List.of("127.0.0.1:1", "127.0.0.1:2"), new DataSet(100_000, 128));
 
         assertThat(
                         String.join(
                                 " ",
                                 program.command(new Load(Load.REDIS_BENCHMARK, "set", 800, 50), 9)))
                 .isEqualTo(
-                        "redis-benchmark -h 127.0.0.1 -p 1 -r 100000 -d 128 -c 50 -P 16"
+                        "redis-benchmark --cluster -h 127.0.0.1 -p 1 -r 100000 -d 128 -c 50 -P 16"
                                 + " -t set -n 9");
-    }
-
-    @Test
-    void theClusterPortGetsOnlyLoadsWithTheKeysOfTheOtherSystems() {
-        ProcessLoad cluster =
-                new ProcessLoad(
-                        "quorate",
-                        List.of("127.0.0.1:1"),
-                        new DataSet(1, 1),
-                        ProcessLoad.Port.CLUSTER);
-
-        assertThat(cluster.supports(new Load(Load.LOOP, "set", 800, 50))).isTrue();
-        assertThat(cluster.supports(new Load(Load.REDIS_BENCHMARK, "set", 800, 50))).isFalse();
     }
 
     @Test

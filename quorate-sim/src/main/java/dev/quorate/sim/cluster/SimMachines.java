@@ -16,7 +16,6 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
-import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.transaction.KeyedQueries;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;

@@ -390,6 +390,9 @@ class EntityMachineTest {
         return proxy(
                 SlotAccess.class,
                 (_, method, arguments) -> {
+                    if (method.getName().equals("holdsKeys")) {
+                        return false;
+                    }
                     if (method.getReturnType() == long.class) {
                         return ++micros;
                     }

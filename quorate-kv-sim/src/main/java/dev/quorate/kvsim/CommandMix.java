@@ -61,7 +61,7 @@ final class CommandMix {
     private static final Family LONG_STRINGS =
             new Family(
                     "setrange @b P V;setrange @b P V;setrange @c P V;append @b V;set @b V;eval"
-                        + " ASSIGN 2 @b @c;rename @b @c;pexpire @b T;del @c",
+                            + " ASSIGN 2 @b @c;rename @b @c;pexpire @b T;del @c",
                     "getrange @b P P;getrange @c P P;strlen @b");
 
     private static final List<String> WHOLE =
